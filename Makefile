@@ -6,6 +6,9 @@ GO ?= go
 # linker keeps every method of every type. That is a fifth of the program, and a C linker is slow.
 export CGO_ENABLED = 0
 
+# The lab builds its programs with the same flags (lab/build/table.go), so that each package is compiled once.
+flags := -trimpath -gcflags=all=-dwarf=false
+
 # The page is built when one of its sources is newer than it.
 web := appliance/web
 web-sources := $(shell find $(web) -path $(web)/node_modules -prune -o -path $(web)/dist -prune -o -path $(web)/e2e -prune -o -type f -print)
@@ -13,7 +16,7 @@ web-sources := $(shell find $(web) -path $(web)/node_modules -prune -o -path $(w
 .PHONY: build web demo test test-full test-fast test-tools node bench generate lint
 
 build: web ## The program, as bin/kubehenge
-	$(GO) build -o bin/kubehenge .
+	GOGC=400 $(GO) build $(flags) -ldflags "-s -w" -o bin/kubehenge .
 
 web: $(web)/dist/index.html ## The page that the program carries; needs Node and npm
 
@@ -24,7 +27,9 @@ $(web)/node_modules/.package-lock.json: $(web)/package-lock.json | node
 	cd $(web) && npm ci --silent --no-audit --no-fund
 	@touch $@
 
-demo: build ## Everything on this machine, with a cluster that comes up
+demo: ## Everything on this machine, with a cluster that comes up
+	@test -x bin/kubehenge || echo "The first run compiles Kubehenge, Kubernetes and Cluster API: about 10 minutes on two cores."
+	@$(MAKE) --no-print-directory build
 	bin/kubehenge lab demo
 
 # The end-to-end tests are the tests of this package. They come last and alone, since they keep both cores busy.
@@ -37,10 +42,10 @@ labs := -skip '^($(long))$$'
 
 test: test-tools lint build ## Everything, end-to-end tests on a lab included
 	cd $(web) && npm test --silent
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m $(others)
-	cd lab/guests && $(GO) test -trimpath ./...
+	CGO_ENABLED=1 $(GO) test $(flags) -race -timeout 30m $(others)
+	cd lab/guests && $(GO) test $(flags) ./...
 	bin/kubehenge lab build
-	CGO_ENABLED=1 $(GO) test -race -timeout 80m -v $(labs) $(end-to-end)
+	CGO_ENABLED=1 $(GO) test $(flags) -race -timeout 80m -v $(labs) $(end-to-end)
 
 test-tools: node ## What the tests of the page need: a browser is looked for, Playwright fetched
 	@command -v chromium >/dev/null || { echo "The tests of the page need a browser: install chromium (Debian: apt-get install chromium)."; exit 1; }
@@ -55,7 +60,7 @@ test-full: labs := -parallel 3
 test-full: test ## And the long end-to-end tests
 
 test-fast: ## Without a lab, for daily work
-	$(GO) test $(others)
+	$(GO) test $(flags) $(others)
 
 bench: build ## Measured figures beside their targets
 	bin/kubehenge lab bench
@@ -72,5 +77,5 @@ new-page-sources = $(shell git diff --diff-filter=A --name-only $(release) -- '$
 lint: $(web)/node_modules/.package-lock.json ## Formatting and linters; go test runs vet
 	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { gofmt -l $$(git ls-files '*.go'); exit 1; }
 	@git cat-file -e $(release) || { echo "Linting needs the history since $(release): git fetch --unshallow"; exit 1; }
-	$(golangci-lint) run
+	GOFLAGS="$(GOFLAGS) $(flags)" $(golangci-lint) run
 	$(web)/node_modules/.bin/oxlint --deny-warnings $(new-page-sources)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"kubehenge.dev/lab/progress"
 )
 
@@ -64,12 +66,26 @@ func (b *builder) ensure(ctx context.Context) (Result, error) {
 		return Result{}, err
 	}
 	defer unlock()
-	for _, job := range missing {
-		if err := b.run(ctx, job); err != nil {
-			return Result{}, err
-		}
+	// The IPAM provider shares no package with the others, so it can use the cores while they download or link.
+	lanes, ctx := errgroup.WithContext(ctx)
+	lanes.Go(func() error { return b.runAll(ctx, missing, func(j job) bool { return j.name == IPAM }) })
+	lanes.Go(func() error { return b.runAll(ctx, missing, func(j job) bool { return j.name != IPAM }) })
+	if err := lanes.Wait(); err != nil {
+		return Result{}, err
 	}
 	return result, nil
+}
+
+func (b *builder) runAll(ctx context.Context, jobs []job, chosen func(job) bool) error {
+	for _, j := range jobs {
+		if !chosen(j) {
+			continue
+		}
+		if err := b.run(ctx, j); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 type builder struct {

@@ -7,10 +7,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
+
+// kustomizing is held by who runs Kustomize, which has global state.
+var kustomizing sync.Mutex
 
 // render makes a provider's manifests from the kustomization in its module, as upstream's release does.
 func (b *builder) render(p Provider) func(context.Context, string) error {
@@ -19,6 +23,8 @@ func (b *builder) render(p Provider) func(context.Context, string) error {
 		if err != nil {
 			return err
 		}
+		kustomizing.Lock()
+		defer kustomizing.Unlock()
 		resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).
 			Run(filesys.MakeFsOnDisk(), filepath.Join(dir, p.Config))
 		if err != nil {

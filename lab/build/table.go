@@ -1,5 +1,7 @@
 package build
 
+import "slices"
+
 // Binary is a child's program.
 type Binary struct {
 	// Name is the file's.
@@ -42,12 +44,21 @@ const (
 	rootModule         = "."
 )
 
-// These are how programs are built: children's without debugging information, since they are large; kubehenge
-// itself as the Makefile and its tests do, so that what those compiled is used again.
+// All programs are built as the Makefile builds kubehenge, so that each package is compiled once. Leaving out debugging
+// information and collecting the compiler's garbage less often both shorten the first build.
 var (
-	childFlags = []string{"-trimpath"}
-	withoutCgo = []string{"CGO_ENABLED=0"}
+	sharedFlags = []string{"-trimpath", "-gcflags=all=-dwarf=false"}
+	sharedEnv   = []string{"CGO_ENABLED=0", "GOGC=400"}
 )
+
+// unoptimised are sharedFlags that compile some packages faster: those that no other program shares and that do little work.
+func unoptimised(prefixes ...string) []string {
+	flags := slices.Clone(sharedFlags)
+	for _, prefix := range prefixes {
+		flags = append(flags, "-gcflags="+prefix+"/...=-dwarf=false -N -l")
+	}
+	return flags
+}
 
 const childLDFlags = "-s -w"
 
@@ -55,36 +66,38 @@ const childLDFlags = "-s -w"
 // are compiled from follow each other.
 var binaries = []Binary{
 	{
-		Name: ControlPlane, Module: controlPlaneModule, Package: ".",
-		Flags: childFlags, Env: withoutCgo,
+		Name: ControlPlane, Module: controlPlaneModule, Package: ".", Env: sharedEnv,
+		Flags: unoptimised("k8s.io/kubernetes/cmd", "k8s.io/kubernetes/pkg/controller", "k8s.io/kubernetes/pkg/generated",
+			"k8s.io/kubernetes/pkg/scheduler", "k8s.io/kubernetes/pkg/volume", "k8s.io/dynamic-resource-allocation"),
 		LDFlags: childLDFlags + versionFlags("k8s.io/component-base/version", KubernetesVersion, "1", "36"),
-		Hint:    "etcd, kube-apiserver, kube-controller-manager and kube-scheduler; about 6 minutes on two cores the first time",
+		Hint:    "etcd, kube-apiserver, kube-controller-manager and kube-scheduler; about 5 minutes on two cores the first time",
 	},
 	{
 		Name: CAPICore, Module: capiModule, Package: "sigs.k8s.io/cluster-api/core",
-		Flags: childFlags, Env: withoutCgo, LDFlags: capiFlags, Hint: "Cluster API; about 2 minutes the first time",
+		Flags: sharedFlags, Env: sharedEnv, LDFlags: capiFlags, Hint: "Cluster API",
 	},
 	{
 		Name: CAPIBootstrap, Module: capiModule, Package: "sigs.k8s.io/cluster-api/bootstrap/kubeadm",
-		Flags: childFlags, Env: withoutCgo, LDFlags: capiFlags, Hint: "its kubeadm bootstrap provider",
+		Flags: sharedFlags, Env: sharedEnv, LDFlags: capiFlags, Hint: "its kubeadm bootstrap provider",
 	},
 	{
 		Name: CAPIControlPlane, Module: capiModule, Package: "sigs.k8s.io/cluster-api/controlplane/kubeadm",
-		Flags: childFlags, Env: withoutCgo, LDFlags: capiFlags, Hint: "its kubeadm control plane provider",
+		Flags: sharedFlags, Env: sharedEnv, LDFlags: capiFlags, Hint: "its kubeadm control plane provider",
 	},
 	{
 		Name: HelmAddon, Module: capiModule, Package: "sigs.k8s.io/cluster-api-addon-provider-helm",
-		Flags: childFlags, Env: withoutCgo, LDFlags: childLDFlags, Hint: "its Helm add-on provider",
+		Flags: unoptimised("helm.sh", "oras.land"), Env: sharedEnv, LDFlags: childLDFlags, Hint: "its Helm add-on provider",
 	},
 	{
 		Name: IPAM, Module: ipamModule, Package: "sigs.k8s.io/cluster-api-ipam-provider-in-cluster",
-		Flags: childFlags, Env: withoutCgo, LDFlags: childLDFlags, Hint: "its in-cluster IPAM provider; about 2 minutes the first time",
+		Flags: unoptimised("k8s.io", "sigs.k8s.io", "github.com", "google.golang.org", "go.opentelemetry.io"), // it needs older libraries
+		Env:   sharedEnv, LDFlags: childLDFlags, Hint: "its in-cluster IPAM provider; about 4 minutes the first time, beside the others",
 	},
 	{
 		Name: Guests, Module: "lab/guests", Package: ".",
-		Flags: childFlags, Env: withoutCgo, LDFlags: childLDFlags, Hint: "what runs inside the simulated VMs",
+		Flags: sharedFlags, Env: sharedEnv, LDFlags: childLDFlags, Hint: "what runs inside the simulated VMs",
 	},
-	{Name: Kubehenge, Module: rootModule, Package: ".", Env: withoutCgo, Hint: "kubehenge itself"},
+	{Name: Kubehenge, Module: rootModule, Package: ".", Flags: sharedFlags, Env: sharedEnv, LDFlags: childLDFlags, Hint: "kubehenge itself"},
 }
 
 var capiFlags = childLDFlags + versionFlags("sigs.k8s.io/cluster-api/version", CAPIVersion, "1", "14")
