@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"kubehenge.dev/lab"
@@ -52,11 +53,15 @@ func (w *world) admin(t *testing.T) *proxmox.Client {
 // nothingWasForbidden holds that each token of Kubehenge's may do all that its owner tried. The provider is left out: it
 // asks for the status of Proxmox VE's cluster before every step and swallows the refusal, and it looks at VMs in the
 // moment before they are in their pool and after they have left it. What it needs is proven in proxmox/access.
+// So is reading a machine's VM: it can be deleted, and out of its pool, between a list and the next call.
 func (w *world) nothingWasForbidden(t *testing.T) {
 	t.Helper()
-	told := map[string]bool{}
+	told, ofMachine := map[string]bool{}, map[string]bool{}
 	for _, c := range w.lab.Proxmox.Calls() {
-		if c.Status != http.StatusForbidden || c.User == access.ProviderToken {
+		if c.User == access.ProviderToken && strings.HasSuffix(c.Path, "/clone") {
+			ofMachine[fmt.Sprintf("Permission check failed (/vms/%v, VM.Audit)", c.Params["newid"])] = true
+		}
+		if c.Status != http.StatusForbidden || c.User == access.ProviderToken || ofMachine[c.Reason] {
 			continue
 		}
 		what := fmt.Sprintf("%s was refused %s %s: %s", c.User, c.Method, c.Path, c.Reason)

@@ -220,3 +220,19 @@ func TestCachedHasEveryList(t *testing.T) {
 		}
 	}
 }
+
+func TestAVMThatWasDeletedAfterTheListIsNotFound(t *testing.T) {
+	s, ctx := simulator.Start(t), context.Background()
+	admin, agent := adminOf(t, s), agentOf(t, s)
+	listed := proxmox.Machine{Type: "qemu", Node: "pve1", VMID: 20001}
+	read := func() error { _, err := agent.ConfigOf(ctx, listed); return err }
+	run(t, []step{
+		{"create", done(ctx, admin, func() (proxmox.UPID, error) {
+			return admin.Changes().Create(ctx, "pve1", listed.VMID, proxmox.MachineConfig{"pool": "kubehenge"})
+		}), ""},
+		{"read", read, ""},
+		{"start without the privilege", func() error { _, err := agent.Changes().Start(ctx, 9000); return err }, proxmox.Forbidden},
+		{"delete", done(ctx, admin, func() (proxmox.UPID, error) { return admin.Changes().Delete(ctx, listed.VMID) }), ""},
+		{"read again", read, proxmox.NotFound},
+	})
+}

@@ -157,11 +157,11 @@ func (m machines) ConfigOf(ctx context.Context, vm Machine) (MachineConfig, erro
 	return m.client.ConfigOf(ctx, vm)
 }
 
-// ConfigOf is the configuration of a guest of a list, with one call; NotFound where it has moved since.
+// ConfigOf is the configuration of a guest of a list, with one call; NotFound where it was moved or deleted since.
 func (c *Client) ConfigOf(ctx context.Context, m Machine) (MachineConfig, error) {
 	config, err := c.configAt(ctx, m.base())
 	if err != nil {
-		return nil, fmt.Errorf("read configuration of VM %d: %w", m.VMID, err)
+		return nil, fmt.Errorf("read configuration of VM %d: %w", m.VMID, machines{c}.orGone(ctx, m.VMID, err))
 	}
 	return config, nil
 }
@@ -220,13 +220,25 @@ func (m machines) onNode(ctx context.Context, vmid int, call func(base string) e
 	}
 	err = call(at.base())
 	if KindOf(err) != NotFound {
-		return at.Node, err
+		return at.Node, m.orGone(ctx, vmid, err)
 	}
 	moved, findErr := m.Find(ctx, vmid)
 	if findErr != nil || moved.Node == at.Node {
 		return at.Node, err
 	}
 	return moved.Node, call(moved.base())
+}
+
+// orGone makes NotFound of a refusal whose VM is no longer listed. A deleted VM leaves its pool, so a token with
+// privileges on the pool alone gets 403 for it.
+func (m machines) orGone(ctx context.Context, vmid int, err error) error {
+	if !Is(err, Forbidden) {
+		return err
+	}
+	if _, gone := m.Find(ctx, vmid); Is(gone, NotFound) {
+		return gone
+	}
+	return err
 }
 
 // base is the VM's path on its node.
