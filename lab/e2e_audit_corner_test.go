@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox/access"
@@ -11,8 +12,8 @@ import (
 )
 
 // cornerDifferences says what the corners of these clusters lack, and what is there of any other.
-func (w *world) cornerDifferences(tags ...string) []string {
-	inv, snapshot := w.lab.Proxmox.Save(), w.lab.Proxmox.Snapshot()
+func (w *world) cornerDifferences(t *testing.T, tags ...string) []string {
+	inv, snapshot := w.accounts(t), w.snapshot(t)
 	var diff []string
 	for _, tag := range tags {
 		diff = append(diff, lackOfCorner(inv, snapshot, tag)...)
@@ -55,8 +56,8 @@ func lackOfCorner(inv *simulator.Inventory, s simulator.Snapshot, tag string) []
 }
 
 // strayCorners are users and ACL entries of clusters that are not wanted.
-func (w *world) strayCorners(wanted map[string]*v1alpha1.ClusterClaim) []string {
-	inv := w.lab.Proxmox.Save()
+func (w *world) strayCorners(t *testing.T, wanted map[string]*v1alpha1.ClusterClaim) []string {
+	inv := w.accounts(t)
 	var diff []string
 	for _, u := range inv.Users {
 		tag, ours := strings.CutPrefix(strings.TrimSuffix(u.ID, "@pve"), "kh-")

@@ -75,7 +75,7 @@ func nodesOf(c *v1alpha1.ClusterClaim) int {
 }
 
 func (w *world) differences(t *testing.T, wanted map[string]*v1alpha1.ClusterClaim) []string {
-	s := w.lab.Proxmox.Snapshot()
+	s := w.snapshot(t)
 	s.VMs = slices.DeleteFunc(s.VMs, func(vm simulator.VM) bool { return vm.VMID == w.lost })
 	machines := &clusterv1.MachineList{}
 	if err := w.kube.List(t.Context(), machines); err != nil {
@@ -88,8 +88,8 @@ func (w *world) differences(t *testing.T, wanted map[string]*v1alpha1.ClusterCla
 	var diff []string
 	diff = append(diff, poolDifferences(s, wanted)...)
 	diff = append(diff, vmDifferences(s, wanted, names)...)
-	diff = append(diff, w.cornerDifferences(slices.Collect(maps.Keys(wanted))...)...)
-	diff = append(diff, w.strayCorners(wanted)...)
+	diff = append(diff, w.cornerDifferences(t, slices.Collect(maps.Keys(wanted))...)...)
+	diff = append(diff, w.strayCorners(t, wanted)...)
 	for _, iso := range s.ISOs() {
 		diff = append(diff, "ISO "+iso.ID+" is still there")
 	}

@@ -93,7 +93,7 @@ func diskNeedsThePatchedRule(t *testing.T, w *world) {
 	}
 	w.patchCapmox(t)
 	until(t, change, "blog's worker has the larger disk", func() string {
-		for _, vm := range w.lab.Proxmox.Snapshot().VMs {
+		for _, vm := range w.snapshot(t).VMs {
 			if vm.Pool == "kubehenge/team-b.blog" && strings.Contains(vm.Config["scsi0"], "size=30G") {
 				return ""
 			}

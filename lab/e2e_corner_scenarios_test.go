@@ -136,7 +136,7 @@ func meddlingIsPutBack(t *testing.T, w *world) {
 			t.Fatalf("%s: %v", meddle.what, err)
 		}
 		until(t, 2*time.Minute, meddle.what+", and it is put back", func() string {
-			return strings.Join(w.cornerDifferences("team-b.beta"), "; ")
+			return strings.Join(w.cornerDifferences(t, "team-b.beta"), "; ")
 		})
 		until(t, 30*time.Second, meddle.what+", and it is told", func() string { return w.untold(t, "team-b", "beta", meddle.told...) })
 	}

@@ -16,10 +16,7 @@ const ownProxmoxIndex = 35
 // names (KUBEHENGE_PROXMOX, _CA_FILE, _SECRETS and _FLEET, as the flags of kubehenge lab), or else that of another lab.
 func TestOwnProxmox(t *testing.T) {
 	t.Parallel()
-	own := lab.OwnProxmox{
-		URL: os.Getenv("KUBEHENGE_PROXMOX"), CAFile: os.Getenv("KUBEHENGE_PROXMOX_CA_FILE"),
-		SecretsDir: os.Getenv("KUBEHENGE_PROXMOX_SECRETS"), FleetFile: os.Getenv("KUBEHENGE_PROXMOX_FLEET"),
-	}
+	own := proxmoxFromEnvironment()
 	pace := 0.0 // as in life
 	left := func() string { return "" }
 	if own.URL == "" {
@@ -43,6 +40,7 @@ func TestOwnProxmox(t *testing.T) {
 	w.overlay(t, "team-a", "shop", endpoint, 1, 1)
 	w.applied(t, w.clone.push(t, "a cluster on a Proxmox VE of one's own"))
 	w.running(t, "team-a", "shop", 2, 2*creation)
+	w.audit(t)
 	w.clone.replace(t, shopClaim, "spec:", "spec:\n  state: Deleted")
 	w.clone.push(t, "the cluster goes")
 	until(t, 2*change, "the cluster is gone, and its VMs with it", func() string {
@@ -51,6 +49,7 @@ func TestOwnProxmox(t *testing.T) {
 		}
 		return left()
 	})
+	w.audit(t)
 }
 
 // proxmoxOf is another lab's Proxmox VE as kubehenge proxmox prepare leaves one.

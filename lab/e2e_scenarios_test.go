@@ -46,7 +46,7 @@ spec:
 const shopClaim = "clusters/team-a/shop/claim.yaml"
 
 func pushedOverlayRuns(t *testing.T, w *world) {
-	w.overlay(t, "team-a", "shop", w.lab.Endpoint(0), 3, 2)
+	w.overlay(t, "team-a", "shop", w.endpoint(t, 0), 3, 2)
 	commit := w.clone.push(t, "shop: a cluster for the shop")
 	w.applied(t, commit)
 	w.running(t, "team-a", "shop", 5, creation)
@@ -80,10 +80,10 @@ func workersScaleByCommit(t *testing.T, w *world) {
 }
 
 func unknownFieldStopsOnlyItself(t *testing.T, w *world) {
-	w.overlay(t, "team-b", "broken", w.lab.Endpoint(9), 1, 0)
+	w.overlay(t, "team-b", "broken", w.endpoint(t, 9), 1, 0)
 	w.clone.replace(t, "clusters/team-b/broken/claim.yaml", "controlPlane:", "controlPlan:")
 	w.clone.replace(t, shopClaim, "network: lan", "netwrk: lan")
-	w.overlay(t, "team-b", "blog", w.lab.Endpoint(1), 1, 1)
+	w.overlay(t, "team-b", "blog", w.endpoint(t, 1), 1, 1)
 	w.applied(t, w.clone.push(t, "two mistakes and one good cluster"))
 	until(t, 30*time.Second, "the live claim tells its mistake", func() string {
 		return lacks(w.claim(t, "team-a", "shop"), v1alpha1.ConditionRendered, shopClaim+":8", "network")
@@ -120,7 +120,7 @@ func lacks(c *v1alpha1.ClusterClaim, condition string, words ...string) string {
 }
 
 func agentKilledDuringCreation(t *testing.T, w *world) {
-	w.overlay(t, "team-b", "wiki", w.lab.Endpoint(2), 1, 1)
+	w.overlay(t, "team-b", "wiki", w.endpoint(t, 2), 1, 1)
 	w.applied(t, w.clone.push(t, "wiki: a cluster for the wiki"))
 	for _, moment := range []string{"is seen", "has an allocation", "has VMs"} {
 		until(t, creation, "wiki "+moment, func() string { return w.moment(t, "team-b", "wiki", moment) })
@@ -138,11 +138,11 @@ func (w *world) moment(t *testing.T, namespace, name, moment string) string {
 			return ""
 		}
 	case "has an allocation":
-		if poolDifferences(w.lab.Proxmox.Snapshot(), map[string]*v1alpha1.ClusterClaim{tag: c}) == nil || c.Status.Allocation != nil {
+		if poolDifferences(w.snapshot(t), map[string]*v1alpha1.ClusterClaim{tag: c}) == nil || c.Status.Allocation != nil {
 			return ""
 		}
 	case "has VMs":
-		for _, vm := range w.lab.Proxmox.Snapshot().VMs {
+		for _, vm := range w.snapshot(t).VMs {
 			if vm.Pool == "kubehenge/"+tag {
 				return ""
 			}

@@ -9,10 +9,11 @@ import (
 // TestMainLoop is the product from end to end: what a person pushes becomes clusters on a simulated Proxmox VE,
 // by the real Cluster API. The scenarios share one lab and go on from where the one before ended; after each of
 // them an audit compares Proxmox VE and the management cluster with what Git asks for.
+// With KUBEHENGE_PROXMOX the machines are on that Proxmox VE (docs/lab.md).
 func TestMainLoop(t *testing.T) {
 	t.Parallel()
-	w := startWorld(t, lab.Options{Index: mainLoopIndex})
-	play(t, w, []scenario[*world]{
+	w := startWorld(t, lab.Options{Index: mainLoopIndex, Own: proxmoxFromEnvironment()})
+	scenarios := []scenario[*world]{
 		{"a pushed overlay becomes a running cluster", pushedOverlayRuns},
 		{"the kubeconfig is fetched in one line and works", kubeconfigWorks},
 		{"more workers by commit", workersScaleByCommit},
@@ -28,8 +29,11 @@ func TestMainLoop(t *testing.T) {
 		{"a disk can grow only with capmox's rule taken out", diskNeedsThePatchedRule},
 		{"an upgrade needs capmox's webhook patched, and rolls one node at a time", upgradeRollsOneByOne},
 		{"the API server restarted midway", apiServerRestarted},
-		{"Proxmox VE answering 500 and 595 for a minute", proxmoxFails},
-		{"state Deleted leaves nothing behind, the agent killed meanwhile", deletedLeavesNothing},
-	}, (*world).audit)
+	}
+	if w.site == nil { // only the simulator fails on request
+		scenarios = append(scenarios, scenario[*world]{"Proxmox VE answering 500 and 595 for a minute", proxmoxFails})
+	}
+	scenarios = append(scenarios, scenario[*world]{"state Deleted leaves nothing behind, the agent killed meanwhile", deletedLeavesNothing})
+	play(t, w, scenarios, (*world).audit)
 	w.checkSentences(t)
 }

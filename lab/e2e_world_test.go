@@ -35,6 +35,8 @@ type world struct {
 	kept map[string]*v1alpha1.ClusterClaim
 	// lost is the VMID of a VM that was made to belong to nobody; 0 for none.
 	lost int
+	// site is the Proxmox VE where it is not the lab's simulated one.
+	site *site
 }
 
 // mainLoopIndex is the lab of this test, apart from a person's own.
@@ -59,6 +61,9 @@ func startWorld(t *testing.T, o lab.Options) *world {
 	w := &world{lab: l, kube: kubeClient(t, l.Kubeconfig), kept: map[string]*v1alpha1.ClusterClaim{}}
 	w.clone = newClone(t, repositoryWithPassword(t, l), l.GitCA(), key)
 	w.sentences = listen(t, w.kube)
+	if o.Own.URL != "" {
+		w.site = connectSite(t, o.Own)
+	}
 	return w
 }
 
@@ -137,10 +142,19 @@ func kubeClient(t *testing.T, kubeconfig string) client.WithWatch {
 	return c
 }
 
+// slowness is how much longer waits may take: real VMs need minutes to clone and boot.
+func slowness() time.Duration {
+	if proxmoxFromEnvironment().URL != "" {
+		return 5
+	}
+	return 1
+}
+
 // until asks check every 200 ms until it returns "", and fails the test with what it returned last when it takes
 // longer than limit.
 func until(t *testing.T, limit time.Duration, what string, check func() string) {
 	t.Helper()
+	limit *= slowness()
 	deadline := time.NewTimer(limit)
 	defer deadline.Stop()
 	tick := time.NewTicker(200 * time.Millisecond)
@@ -285,8 +299,10 @@ func (w *world) checkSentences(t *testing.T) {
 	if len(all) < 20 {
 		t.Errorf("only %d sentences were seen", len(all))
 	}
+	if err := os.WriteFile(filepath.Join(w.lab.DataDir(), "logs", "messages.log"), []byte(strings.Join(all, "\n")), 0o600); err != nil {
+		t.Error(err)
+	}
 	for _, line := range all {
-		t.Log(line)
 		message := line[strings.Index(line, ": ")+2:]
 		for _, bad := range []string{"reconcil", "failed to", "Reconcile", "nil", "UPID", "%!"} {
 			if message == "" || strings.Contains(message, bad) {
