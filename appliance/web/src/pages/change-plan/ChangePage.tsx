@@ -12,6 +12,7 @@ import { baseAfter, type Keep } from "../conflict";
 import { AskBeforeLeaving } from "../leaving/AskBeforeLeaving";
 import { noEnter } from "../leaving/enter";
 import { committed } from "../leaving/leaves";
+import { useDraft } from "../leaving/useDraft";
 import { ClusterNotFound } from "../not-found/ClusterNotFound";
 import { ConflictBanner } from "./ConflictBanner";
 import { PlanView } from "./PlanView";
@@ -131,7 +132,7 @@ function useCommitting({ answer, fields, subject, onKeep }: ChangePageProps) {
   const { cluster } = answer;
   const done = useDone();
   const navigate = useNavigate();
-  const [base, setBase] = useState(answer.commit);
+  const [base, setBase] = useDraft("base", () => answer.commit);
   const [settled, setSettled] = useState<readonly Conflict[]>([]);
   const change = useChangeCluster(cluster.namespace, cluster.name);
   const all = isApiError(change.error, 409) ? (change.error.body.conflicts ?? []) : [];

@@ -1,8 +1,8 @@
-import { useState } from "react";
 import { type ClusterAnswer, type ClusterClaimSpec, type Fleet, useFleet } from "@/api";
 import { Failed, Reason, Skeleton } from "@/components";
 import { useTexts } from "@/i18n";
 import { ChangePage, WithCluster } from "../change-plan/ChangePage";
+import { useDraft } from "../leaving/useDraft";
 import { ControlPlaneFields, StorageFields } from "../new-cluster/AdvancedFields";
 import { PoolFields } from "../new-cluster/PoolFields";
 import { fieldsOf, isThere, machinesOf, subjectOf, taken } from "./machines";
@@ -30,8 +30,8 @@ function EditPage({ answer, fleet }: { answer: ClusterAnswer; fleet: Fleet }) {
   const { cluster } = answer;
   const full = `${cluster.namespace}/${cluster.name}`;
   // What the person looks at stays as it was when the page opened; whatever somebody else changes since is told when it is committed.
-  const [was, setWas] = useState(() => machinesOf(cluster.spec ?? none, fleet));
-  const [form, setForm] = useState(was);
+  const [was, setWas] = useDraft("was", () => machinesOf(cluster.spec ?? none, fleet));
+  const [form, setForm] = useDraft("form", () => was);
   const fields = fieldsOf(was, form);
   const model = { form, change: (change: Partial<typeof form>) => setForm((now) => ({ ...now, ...change })), problems: [], isFixed: isThere };
   return (

@@ -1,11 +1,11 @@
-import { useQueryClient } from "@tanstack/react-query";
-import { useEffect, useRef, useState } from "react";
+import { useState } from "react";
 import { useNavigate } from "react-router";
-import { type Answer, type ClusterName, type Fleet, isApiError, keys, type Preview, type Problem, useClusters, useCreateCluster, usePreview, useSession } from "@/api";
+import { type Answer, type ClusterName, type Fleet, isApiError, type Preview, type Problem, useClusters, useCreateCluster, usePreview } from "@/api";
 import { useDone, useRefusal } from "@/components";
 import { useSaid, useTexts } from "@/i18n";
 import { clusterAddress } from "@/shell/addresses";
 import { committed } from "../leaving/leaves";
+import { useDraft } from "../leaving/useDraft";
 import { firstForm, withVersion } from "./first";
 import { longestIdentity, type Mistake, mistakeInName, mistakeInNamespace, type NewClusterForm, specOf } from "./form";
 import { pressing } from "./problems";
@@ -43,8 +43,8 @@ export interface NewCluster {
 
 /** useNewCluster holds the form and asks the server for the file, what it needs and whether it fits, as one types. */
 export function useNewCluster(fleet: Fleet, namespace: string | undefined): NewCluster {
-  const [first] = useState(() => firstForm(fleet, namespace));
-  const [filled, setForm] = useDraft(first);
+  const [first] = useDraft("first", () => firstForm(fleet, namespace));
+  const [filled, setForm] = useDraft("form", () => first);
   const form = withVersion(filled, fleet);
   const [anyway, setAnyway] = useState(false);
   const draft = { namespace: form.namespace, name: form.name, spec: specOf(form) };
@@ -82,26 +82,6 @@ export function useNewCluster(fleet: Fleet, namespace: string | undefined): NewC
     busy: create.busy,
     error: create.error,
   };
-}
-
-/** What was entered when somebody was signed out, for the same person to go on with. */
-let interrupted: { user: string; form: NewClusterForm } | undefined;
-
-/** useDraft is the form. One that was left for sign-in is the person's again once they have signed in. */
-function useDraft(first: NewClusterForm) {
-  const { user } = useSession();
-  const client = useQueryClient();
-  const [form, setForm] = useState(() => (interrupted?.user === user ? interrupted.form : first));
-  const latest = useRef(form);
-  latest.current = form;
-  useEffect(() => {
-    interrupted = undefined;
-    return () => {
-      const out = client.getQueryData(keys.session) === undefined || location.pathname === "/sign-in";
-      if (out && latest.current !== first) interrupted = { user, form: latest.current };
-    };
-  }, [client, first, user]);
-  return [form, setForm] as const;
 }
 
 interface Names {

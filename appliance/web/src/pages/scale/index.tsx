@@ -1,10 +1,10 @@
-import { useState } from "react";
 import type { ClusterAnswer, ClusterClaimSpec } from "@/api";
 import { Field, NumberInput, Reason, Select } from "@/components";
 import { useTexts } from "@/i18n";
 import { ChangePage, WithCluster } from "../change-plan/ChangePage";
 import { changed, controlPlaneChoices, fieldsOf, mostWorkers, type Part, partsOf, settled, subjectOf, wanting } from "../change-plan/scale";
 import { useSizeWords } from "../cluster/AskedFor";
+import { useDraft } from "../leaving/useDraft";
 
 /** Scaling: how many nodes, what that does to which VM, and the commit. */
 export function Component() {
@@ -23,7 +23,7 @@ function ScalePage({ answer }: { answer: ClusterAnswer }) {
   const { cluster } = answer;
   const full = `${cluster.namespace}/${cluster.name}`;
   // What the person looks at stays as it was when the page opened; whatever somebody else changes since is told when it is committed.
-  const [parts, setParts] = useState(() => partsOf(cluster.spec ?? none));
+  const [parts, setParts] = useDraft("parts", () => partsOf(cluster.spec ?? none));
   const now = partsOf(cluster.spec ?? none);
   const fields = fieldsOf(parts);
   const workers = parts.filter((p) => p.pool !== "");

@@ -4,6 +4,7 @@ import { Field, Reason, Select } from "@/components";
 import { useTexts } from "@/i18n";
 import { ChangePage, WithCluster } from "../change-plan/ChangePage";
 import { upgradesFrom, upgradeStep } from "../change-plan/versions";
+import { useDraft } from "../leaving/useDraft";
 
 /** Upgrading: which version, what that does to which VM, and the commit. */
 export function Component() {
@@ -23,7 +24,7 @@ function UpgradePage({ answer }: { answer: ClusterAnswer }) {
   const [now, setNow] = useState(cluster.wantedVersion);
   const choices = cluster.upgrades ?? upgradesFrom(now, known);
   const [only] = useState(choices.length === 1 ? choices[0]! : null);
-  const [wanted, setWanted] = useState<string | null>(only);
+  const [wanted, setWanted] = useDraft<string | null>("version", () => only);
   const fields = wanted === null ? [] : [{ path: "spec.version", value: wanted }];
   return (
     <ChangePage
