@@ -1,11 +1,7 @@
 package appliance
 
 import (
-	"bytes"
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -59,21 +55,5 @@ func (n *nudger) send(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the nudges' key: %w", err)
 	}
-	body := []byte("{}")
-	sum := hmac.New(sha256.New, bytes.TrimSpace(secret))
-	sum.Write(body)
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, n.url, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	req.Header.Set(source.SignatureHeader, "sha256="+hex.EncodeToString(sum.Sum(nil)))
-	resp, err := n.client.Do(req)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = resp.Body.Close() }() // nothing in it counts
-	if resp.StatusCode >= 300 {
-		return fmt.Errorf("the agent answered %s", resp.Status)
-	}
-	return nil
+	return source.SendNotify(ctx, n.client, n.url, secret)
 }

@@ -1,12 +1,8 @@
 package lab
 
 import (
-	"bytes"
 	"context"
-	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"net"
 	"net/http"
@@ -208,15 +204,5 @@ func (l *Lab) nudge() {
 func (l *Lab) nudgeReplica(replica int) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	body := []byte("{}")
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+l.agentOn(replica, agentNotifyPort)+"/", bytes.NewReader(body))
-	if err != nil {
-		return
-	}
-	mac := hmac.New(sha256.New, l.notifyKey)
-	mac.Write(body)
-	request.Header.Set(source.SignatureHeader, "sha256="+hex.EncodeToString(mac.Sum(nil)))
-	if response, err := http.DefaultClient.Do(request); err == nil {
-		response.Body.Close()
-	}
+	_ = source.SendNotify(ctx, http.DefaultClient, "http://"+l.agentOn(replica, agentNotifyPort)+"/", l.notifyKey)
 }
