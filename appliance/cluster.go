@@ -17,7 +17,7 @@ func showCluster(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := overlayOf(r.state, r.cluster)
+	o := r.cluster.In(r.state.Rendering)
 	now := r.s.live.Cluster(types.NamespacedName(r.cluster))
 	if o == nil && now.Claim == nil {
 		return nil, errNotVisible
@@ -49,7 +49,7 @@ func (r *request) versions(o *render.Overlay) ([]string, error) {
 	if o == nil || o.Claim == nil {
 		return nil, nil
 	}
-	classes, err := r.s.classes.at(r.state.Commit, r.state.Tree)
+	classes, err := r.state.Classes()
 	for _, c := range classes {
 		if c.Name == o.Claim.Spec.Class {
 			return cluster.Versions(c, r.s.live.Templates()), nil

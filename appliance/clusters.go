@@ -20,15 +20,6 @@ import (
 	"kubehenge.dev/render/permission"
 )
 
-func overlayOf(s *commit.State, c commit.Cluster) *render.Overlay {
-	for _, o := range s.Rendering.Overlays {
-		if o.Namespace == c.Namespace && o.Name == c.Name {
-			return o
-		}
-	}
-	return nil
-}
-
 func listClusters(r *request) (any, error) {
 	place, err := r.look()
 	if err != nil {
@@ -45,6 +36,7 @@ func listClusters(r *request) (any, error) {
 // seen are the clusters that the person may see: those in Git, and those that only the management cluster still has.
 func (r *request) seen(place permission.Place, claims fleet.Claims) ([]cluster.Summary, error) {
 	list := []cluster.Summary{}
+	inGit := make(map[types.NamespacedName]bool, len(claims))
 	if err := r.s.history.Follow(r.Context(), r.state.Commit); err != nil {
 		return nil, err
 	}
@@ -69,9 +61,12 @@ func (r *request) seen(place permission.Place, claims fleet.Claims) ([]cluster.S
 		if err := add(o.Namespace, o.Name, o, claims[key]); err != nil {
 			return nil, err
 		}
-		delete(claims, key)
+		inGit[key] = true
 	}
 	for key, claim := range claims {
+		if inGit[key] {
+			continue
+		}
 		if err := add(key.Namespace, key.Name, nil, claim); err != nil {
 			return nil, err
 		}

@@ -1,8 +1,6 @@
 package appliance
 
 import (
-	"sync"
-
 	"kubehenge.dev/appliance/view/fleet"
 	"kubehenge.dev/render"
 	"kubehenge.dev/render/permission"
@@ -14,8 +12,8 @@ func showFleet(r *request) (any, error) {
 		return nil, err
 	}
 	claims := r.s.live.Claims()
-	in := fleet.Input{Fleet: &r.state.Rendering.Fleet.Spec, Overlays: r.state.Rendering.Overlays, Templates: r.s.live.Templates(), Claims: r.s.live.Claims()}
-	if in.Classes, err = r.s.classes.at(r.state.Commit, r.state.Tree); err != nil {
+	in := fleet.Input{Fleet: &r.state.Rendering.Fleet.Spec, Overlays: r.state.Rendering.Overlays, Templates: r.s.live.Templates(), Claims: claims}
+	if in.Classes, err = r.state.Classes(); err != nil {
 		return nil, err
 	}
 	if in.Seen, err = r.seen(place, claims); err != nil {
@@ -76,24 +74,4 @@ func (r *request) agent() fleet.Agent {
 		a.Behind = &n
 	}
 	return a
-}
-
-// classList remembers the classes of the newest commit that was asked for.
-type classList struct {
-	mu     sync.Mutex
-	commit string
-	list   []*render.Class
-}
-
-func (c *classList) at(commit string, tree render.Tree) ([]*render.Class, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.commit == commit {
-		return c.list, nil
-	}
-	list, err := render.ListClasses(tree)
-	if err == nil {
-		c.commit, c.list = commit, list
-	}
-	return list, err
 }

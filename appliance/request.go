@@ -101,7 +101,7 @@ func maySee(r *request, to route) error {
 
 // exists tells whether Git or the management cluster has the cluster of the path.
 func (r *request) exists() bool {
-	return overlayOf(r.state, r.cluster) != nil || r.s.live.Claim(types.NamespacedName(r.cluster)) != nil
+	return r.cluster.In(r.state.Rendering) != nil || r.s.live.Claim(types.NamespacedName(r.cluster)) != nil
 }
 
 func mayAdminister(r *request, to route) error {

@@ -72,8 +72,7 @@ type Server struct {
 	page   *page
 	mux    *http.ServeMux
 
-	classes classList
-	rooms   rooms
+	rooms rooms
 
 	// signers holds the signer's own key, and history what happened on the branch.
 	signers git.AllowedSigners
@@ -166,7 +165,10 @@ func (s *Server) warm(ctx context.Context) error {
 	if _, err := s.git.Repository().Fetch(ctx); err != nil {
 		return nil // the branch comes with the first push
 	}
-	_, err := s.writer.Current(ctx)
+	state, err := s.writer.Current(ctx)
+	if err == nil {
+		_, err = s.judge.Render(ctx, state.Tree)
+	}
 	return err
 }
 

@@ -2,7 +2,6 @@ package appliance
 
 import (
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/pmezard/go-difflib/difflib"
@@ -89,7 +88,7 @@ func planChange(r *request) (any, error) {
 
 // effects are what the change does to machines, where both the old and the new claim are readable.
 func (r *request) effects(v *wire.Plan, t *commit.Trial) (err error) {
-	before, after := overlayIn(t.Verdict.Before, r.cluster), overlayIn(t.Verdict.After, r.cluster)
+	before, after := r.cluster.In(t.Verdict.Before), r.cluster.In(t.Verdict.After)
 	if before == nil || after == nil || before.Claim == nil || after.Claim == nil || t.Verdict.After.Fleet == nil {
 		return nil
 	}
@@ -115,10 +114,6 @@ func (r *request) machines() plan.Machines {
 	return all
 }
 
-func overlayIn(rendering *render.Rendering, c commit.Cluster) *render.Overlay {
-	return overlayOf(&commit.State{Rendering: rendering}, c)
-}
-
 // unified is the change of the cluster's files as people read it.
 func unified(t *commit.Trial) (string, error) {
 	var all strings.Builder
@@ -138,9 +133,4 @@ func unified(t *commit.Trial) (string, error) {
 // linesOf are a file's lines; difflib takes the end of the last one for the beginning of another.
 func linesOf(content []byte) []string {
 	return difflib.SplitLines(strings.TrimSuffix(string(content), "\n"))
-}
-
-// lines end with their line ends, the last one perhaps without.
-func lines(content []byte) []string {
-	return slices.Collect(strings.Lines(string(content)))
 }

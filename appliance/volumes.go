@@ -22,7 +22,7 @@ func listVolumes(r *request) (any, error) {
 		return nil, err
 	}
 	claim := r.s.live.Claim(types.NamespacedName(r.cluster))
-	if claim == nil && overlayOf(r.state, r.cluster) == nil {
+	if claim == nil && r.cluster.In(r.state.Rendering) == nil {
 		return nil, errNotVisible
 	}
 	if claim == nil {

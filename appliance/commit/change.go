@@ -39,7 +39,7 @@ func (w *Writer) Change(ctx context.Context, who Person, cluster Cluster, base, 
 	if err := onlySpec(cluster, fields); err != nil {
 		return nil, err
 	}
-	return w.commit(ctx, who, func(s *State) (*proposal, error) { return w.setFields(ctx, s, cluster, base, why, fields) })
+	return w.commit(ctx, who, func(_ author, s *State) (*proposal, error) { return w.setFields(ctx, s, cluster, base, why, fields) })
 }
 
 var (
@@ -61,7 +61,7 @@ func onlySpec(cluster Cluster, fields []Field) error {
 
 // Scale sets the number of nodes of the control plane (an empty pool) or of a worker pool.
 func (w *Writer) Scale(ctx context.Context, who Person, cluster Cluster, base, pool string, replicas int32) (*Result, error) {
-	return w.commit(ctx, who, func(s *State) (*proposal, error) {
+	return w.commit(ctx, who, func(_ author, s *State) (*proposal, error) {
 		place, name := edit.ControlPlane, "control plane"
 		if pool != "" {
 			o, err := overlayOf(s, cluster)
@@ -135,10 +135,10 @@ func (w *Writer) setFields(ctx context.Context, s *State, cluster Cluster, base,
 	return &proposal{subject: why, files: files, verify: verify}, nil
 }
 
-// find is the overlay of a cluster; nil where there is none.
-func find(r *render.Rendering, cluster Cluster) *render.Overlay {
+// In is the cluster's overlay in a rendering; nil where there is none.
+func (c Cluster) In(r *render.Rendering) *render.Overlay {
 	for _, o := range r.Overlays {
-		if o.Namespace == cluster.Namespace && o.Name == cluster.Name {
+		if o.Namespace == c.Namespace && o.Name == c.Name {
 			return o
 		}
 	}
@@ -146,7 +146,7 @@ func find(r *render.Rendering, cluster Cluster) *render.Overlay {
 }
 
 func overlayOf(s *State, cluster Cluster) (*render.Overlay, error) {
-	if o := find(s.Rendering, cluster); o != nil {
+	if o := cluster.In(s.Rendering); o != nil {
 		return o, nil
 	}
 	return nil, fmt.Errorf("cluster %s: %w", cluster, ErrNotFound)
@@ -154,7 +154,7 @@ func overlayOf(s *State, cluster Cluster) (*render.Overlay, error) {
 
 // inForce sees that the fields are what they were set to once the overlay is rendered: a patch beside the claim may say otherwise.
 func inForce(after *render.Rendering, cluster Cluster, file string, fields []Field) error {
-	o := find(after, cluster)
+	o := cluster.In(after)
 	if o == nil || o.Claim == nil {
 		return byHandOther.With(told.Params{"cluster": cluster.String()}).Because(ErrByHand)
 	}

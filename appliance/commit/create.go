@@ -22,10 +22,10 @@ import (
 // Create makes a new cluster of a claim with namespace, name and spec. An empty endpoint gets the network's next free one, and ranges that are left
 // out and are not clear of the network get ranges that are.
 func (w *Writer) Create(ctx context.Context, who Person, claim *v1alpha1.ClusterClaim) (*Result, error) {
-	return w.commit(ctx, who, func(s *State) (*proposal, error) {
+	return w.commit(ctx, who, func(who author, s *State) (*proposal, error) {
 		files, err := newFiles(s, Complete(s.Rendering, claim))
 		if err != nil {
-			if denied := mayCreate(ctx, who, s, claim); denied != nil {
+			if denied := mayCreate(ctx, who.Person, s, claim); denied != nil {
 				err = denied
 			}
 			return nil, err

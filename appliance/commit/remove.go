@@ -20,15 +20,16 @@ var (
 // Remove removes the directory of a deleted cluster from the repository, so that its name and its addresses can be used again. Left says why that must wait,
 // such as a VM that is still there; it is asked before each attempt, with the commit that the directory is removed from.
 func (w *Writer) Remove(ctx context.Context, who Person, cluster Cluster, left func(ctx context.Context, tip string) error) (*Result, error) {
-	return w.commit(ctx, who, func(s *State) (*proposal, error) {
-		if err := mayRemove(ctx, who, s, cluster); err != nil {
+	return w.commit(ctx, who, func(who author, s *State) (*proposal, error) {
+		if err := mayRemove(ctx, who.Person, s, cluster); err != nil {
 			return nil, err
 		}
 		o, err := tombstone(s, cluster)
 		if err != nil {
 			return nil, err
 		}
-		if err := left(ctx, s.Commit); err != nil {
+		w.outOfTurn(func() { err = left(ctx, s.Commit) })
+		if err != nil {
 			return nil, err
 		}
 		files := map[string][]byte{}
@@ -53,7 +54,7 @@ func mayRemove(ctx context.Context, who Person, s *State, cluster Cluster) error
 
 // tombstone is the overlay of a cluster that is marked Deleted and has its directory for itself.
 func tombstone(s *State, cluster Cluster) (*render.Overlay, error) {
-	o := find(s.Rendering, cluster)
+	o := cluster.In(s.Rendering)
 	if o == nil {
 		return nil, fmt.Errorf("cluster %s: %w", cluster, ErrNotFound)
 	}

@@ -11,7 +11,7 @@ import (
 
 // Tellable are problems as a person may be told them: what is said at the files of a cluster that they may not see is left out, and such a file is not named
 // where another's problem has to do with it. A cluster that was not there before is the person's own wish; without a change before and after are the same.
-func Tellable(ctx context.Context, before, after *render.Rendering, may func(context.Context, ...permission.Need) (permission.Answer, error), problems []render.Problem) ([]render.Problem, error) {
+func Tellable(ctx context.Context, before, after *render.Rendering, may May, problems []render.Problem) ([]render.Problem, error) {
 	if after.Fleet == nil || len(problems) == 0 {
 		return problems, nil
 	}

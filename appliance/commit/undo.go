@@ -20,7 +20,7 @@ import (
 // Undo takes back what a commit changed, where nobody changed the same files since. Creating and deleting are not undone: machines came or went. Who may
 // see nothing of the commit learns nothing of it, and who may not change what it changed learns no more than that.
 func (w *Writer) Undo(ctx context.Context, who Person, sha string) (*Result, error) {
-	return w.commit(ctx, who, func(s *State) (*proposal, error) { return w.proposeUndo(ctx, who, s, sha) })
+	return w.commit(ctx, who, func(who author, s *State) (*proposal, error) { return w.proposeUndo(ctx, who, s, sha) })
 }
 
 // MayUndo tells whether Undo would do it now, and why not. ErrNotFound as from Undo.
@@ -29,7 +29,7 @@ func (w *Writer) MayUndo(ctx context.Context, who Person, sha string) (permissio
 	if err != nil {
 		return permission.Answer{}, err
 	}
-	_, _, err = w.prepare(ctx, who, state, func(s *State) (*proposal, error) { return w.proposeUndo(ctx, who, s, sha) })
+	_, _, err = w.prepare(ctx, author{who, w.opts.Judge}, state, func(who author, s *State) (*proposal, error) { return w.proposeUndo(ctx, who, s, sha) })
 	denied, problems, conflict := (*DeniedError)(nil), (*ProblemsError)(nil), (*ConflictError)(nil)
 	switch {
 	case err == nil:
@@ -49,7 +49,7 @@ func (w *Writer) MayUndo(ctx context.Context, who Person, sha string) (permissio
 // undoing is a commit that is to be undone.
 type undoing struct {
 	w      *Writer
-	who    Person
+	who    author
 	state  *State
 	commit *git.Commit
 	// was is the tree before the commit, left the one after it.
@@ -73,7 +73,7 @@ var undoSteps = []struct {
 	{"its files are as it left them", revert},
 }
 
-func (w *Writer) proposeUndo(ctx context.Context, who Person, s *State, sha string) (*proposal, error) {
+func (w *Writer) proposeUndo(ctx context.Context, who author, s *State, sha string) (*proposal, error) {
 	u := &undoing{w: w, who: who, state: s, commit: &git.Commit{Hash: sha}}
 	for _, step := range undoSteps {
 		if err := step.run(ctx, u); err != nil {
@@ -117,7 +117,7 @@ func findUndone(ctx context.Context, u *undoing) error {
 }
 
 func weighUndone(ctx context.Context, u *undoing) (err error) {
-	u.verdict, err = u.w.opts.Judge.Alone(ctx, u.left, u.was)
+	u.verdict, err = u.who.judge.Alone(ctx, u.left, u.was)
 	return err
 }
 
@@ -196,7 +196,7 @@ func hasOneParent(_ context.Context, u *undoing) error {
 // noMachines refuses to undo what brought a cluster or took one away.
 func noMachines(_ context.Context, u *undoing) error {
 	for c := range u.clusters() {
-		left, was := find(u.verdict.Before, c), find(u.verdict.After, c)
+		left, was := c.In(u.verdict.Before), c.In(u.verdict.After)
 		switch {
 		case !lives(was) && lives(left):
 			return undoCreated.With(told.Params{"commit": u.short(), "cluster": c.String()}).Because(ErrNotUndoable)

@@ -45,6 +45,7 @@ type Options struct {
 type Writer struct {
 	opts Options
 	turn sync.Mutex
+	tip  tip
 }
 
 // New is a Writer.
@@ -57,7 +58,7 @@ func New(o Options) (*Writer, error) {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	return &Writer{opts: o}, nil
+	return &Writer{opts: o, tip: tip{renderer: render.New()}}, nil
 }
 
 // Person is who wants a change.
@@ -67,8 +68,11 @@ type Person struct {
 	// Session is the session's short name, for the log.
 	Session string
 	// May asks Proxmox VE whether the person holds what is needed.
-	May func(ctx context.Context, needs ...permission.Need) (permission.Answer, error)
+	May May
 }
+
+// May tells whether one person has privileges.
+type May func(ctx context.Context, needs ...permission.Need) (permission.Answer, error)
 
 // Result is a commit that was made.
 type Result struct {
@@ -80,16 +84,6 @@ type Result struct {
 	Checked []permission.Need `json:"checked"`
 }
 
-// State is the repository as a change finds it.
-type State struct {
-	// Commit is the tip.
-	Commit string
-	// Tree are its files.
-	Tree render.Tree
-	// Rendering is what they ask for.
-	Rendering *render.Rendering
-}
-
 // proposal is a change on a state of the repository.
 type proposal struct {
 	subject string
@@ -99,40 +93,7 @@ type proposal struct {
 	verify func(after *render.Rendering) error
 }
 
-// maxTries bounds how often a change is made anew because somebody else was faster.
-const maxTries = 20
-
-// Current is the repository at its tip.
-func (w *Writer) Current(ctx context.Context) (*State, error) {
-	tip, err := w.opts.Repository.Fetch(ctx)
-	if err != nil {
-		return nil, err
-	}
-	tree, err := w.opts.Repository.Tree(tip)
-	if err != nil {
-		return nil, err
-	}
-	rendering, err := w.opts.Judge.Render(ctx, tree)
-	if err != nil {
-		return nil, err
-	}
-	return &State{Commit: tip, Tree: tree, Rendering: rendering}, nil
-}
-
-// commit makes a change on the tip and pushes it; where somebody else was faster, on theirs.
-func (w *Writer) commit(ctx context.Context, who Person, propose func(*State) (*proposal, error)) (*Result, error) {
-	w.turn.Lock()
-	defer w.turn.Unlock()
-	for range maxTries {
-		result, err := w.try(ctx, who, propose)
-		if !errors.Is(err, git.ErrNonFastForward) {
-			return result, err
-		}
-	}
-	return nil, fmt.Errorf("somebody else was faster %d times: %w", maxTries, git.ErrNonFastForward)
-}
-
-func (w *Writer) try(ctx context.Context, who Person, propose func(*State) (*proposal, error)) (*Result, error) {
+func (w *Writer) try(ctx context.Context, who author, propose func(author, *State) (*proposal, error)) (*Result, error) {
 	state, err := w.Current(ctx)
 	if err != nil {
 		return nil, err
@@ -141,7 +102,10 @@ func (w *Writer) try(ctx context.Context, who Person, propose func(*State) (*pro
 	if err != nil {
 		return nil, err
 	}
-	sha, err := w.opts.Repository.CommitFiles(ctx, w.change(who, state, p, verdict.Needs))
+	if tip, err := w.opts.Repository.Fetch(ctx); err != nil || tip != state.Commit {
+		return nil, cmp.Or(err, git.ErrNonFastForward)
+	}
+	sha, err := w.opts.Repository.CommitFiles(ctx, w.change(who.Person, state, p, verdict.Needs))
 	if err != nil {
 		return nil, err
 	}
@@ -152,8 +116,8 @@ func (w *Writer) try(ctx context.Context, who Person, propose func(*State) (*pro
 }
 
 // prepare makes a change on a state of the repository and has it judged.
-func (w *Writer) prepare(ctx context.Context, who Person, state *State, propose func(*State) (*proposal, error)) (*proposal, *review.Verdict, error) {
-	p, err := propose(state)
+func (w *Writer) prepare(ctx context.Context, who author, state *State, propose func(author, *State) (*proposal, error)) (*proposal, *review.Verdict, error) {
+	p, err := propose(who, state)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -162,11 +126,11 @@ func (w *Writer) prepare(ctx context.Context, who Person, state *State, propose 
 	if err != nil {
 		return nil, nil, err
 	}
-	verdict, err := w.opts.Judge.Judge(ctx, state.Tree, after)
+	verdict, err := who.judge.Judge(ctx, state.Tree, after)
 	if err != nil {
 		return nil, nil, err
 	}
-	return p, verdict, pass(ctx, who, verdict, p)
+	return p, verdict, pass(ctx, who.Person, verdict, p)
 }
 
 // pass lets a change through, privileges first: who may not change something learns nothing of what is wrong with it.

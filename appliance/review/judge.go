@@ -20,13 +20,24 @@ import (
 type Judge struct {
 	zones func(ctx context.Context) (map[string]string, error)
 
-	mu       sync.Mutex // a Renderer is not for several callers at once
+	mu       *sync.Mutex // a Renderer is not for several callers at once
 	renderer *render.Renderer
 }
 
 // New is a Judge. Zones gives the SDN zones of VNets; nil where there are only bridges.
 func New(zones func(ctx context.Context) (map[string]string, error)) *Judge {
-	return &Judge{zones: zones, renderer: render.New()}
+	return &Judge{zones: zones, mu: &sync.Mutex{}, renderer: render.New()}
+}
+
+// Offline reads the SDN zones now and returns the same Judge without calls to Proxmox VE, for use under a lock.
+func (j *Judge) Offline(ctx context.Context) (*Judge, error) {
+	zones, err := j.askZones(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("ask for the SDN zones: %w", err)
+	}
+	offline := *j
+	offline.zones = func(context.Context) (map[string]string, error) { return zones, nil }
+	return &offline, nil
 }
 
 // Verdict is what a change does.
