@@ -16,7 +16,7 @@ import (
 // from folders to its left. Folders of the first group hold data and import nothing of ours.
 var layers = [][]string{
 	{"clusters", "classes"},
-	{"api"},
+	{"steps", "api"},
 	{"proxmox"},
 	{"git"},
 	{"render"},

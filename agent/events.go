@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 	"hash/fnv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
@@ -13,9 +14,15 @@ import (
 // was put back a minute later is something else: so the action carries a digest of the note.
 type recorder struct{ events.EventRecorder }
 
+// maxNote is the length of a note in bytes above which the API server rejects the event.
+const maxNote = 1024
+
 // Eventf implements events.EventRecorder.
 func (r recorder) Eventf(regarding, related runtime.Object, kind, reason, action, note string, args ...any) {
 	text := fmt.Sprintf(note, args...)
+	if len(text) > maxNote {
+		text = strings.ToValidUTF8(text[:maxNote], "")
+	}
 	digest := fnv.New32a()
 	digest.Write([]byte(text))
 	r.EventRecorder.Eventf(regarding, related, kind, reason, fmt.Sprintf("%s-%08x", action, digest.Sum32()), "%s", text)

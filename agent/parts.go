@@ -27,6 +27,9 @@ type parts struct {
 	// proxmox is Proxmox VE as the agent's own token sees it; lists are its bulk lists, read once for all.
 	proxmox *proxmox.Client
 	lists   *proxmox.Cache
+	// ha is its HA manager, with a token of its own; nil without one. proxmoxCA are the trusted CA certificates.
+	ha        proxmox.HA
+	proxmoxCA []byte
 
 	// store is the desired state, board what is said at claims.
 	store *sync.Store
@@ -93,19 +96,29 @@ func (p *parts) addMetrics(context.Context) error {
 	return err
 }
 
-// addProxmox connects with the agent's own token; every call is counted.
-func (p *parts) addProxmox(context.Context) error {
+// addProxmox connects with the agent's tokens.
+func (p *parts) addProxmox(context.Context) (err error) {
 	o := p.options
-	ca, err := optionalFile(o.ProxmoxCAFile)
-	if err != nil {
+	if p.proxmoxCA, err = optionalFile(o.ProxmoxCAFile); err != nil {
 		return fmt.Errorf("read --proxmox-ca-file: %w", err)
 	}
-	p.proxmox, err = proxmox.Connect(proxmox.Options{
-		URL: o.ProxmoxURL, TokenID: o.ProxmoxTokenID, TokenFile: o.ProxmoxTokenFile, CA: ca, OnCall: p.metrics.proxmoxCall,
-	})
-	if err != nil {
+	if p.proxmox, err = p.connect(proxmox.Options{TokenID: o.ProxmoxTokenID, TokenFile: o.ProxmoxTokenFile}); err != nil {
 		return err
 	}
 	p.lists = p.proxmox.Cached(0, p.clock)
+	if o.ProxmoxHATokenID == "" {
+		return nil
+	}
+	c, err := p.connect(proxmox.Options{TokenID: o.ProxmoxHATokenID, TokenFile: o.ProxmoxHATokenFile})
+	if err != nil {
+		return fmt.Errorf("connect with the token for HA: %w", err)
+	}
+	p.ha = c.HA()
 	return nil
+}
+
+// connect is a client of Proxmox VE with the given token; every call is counted.
+func (p *parts) connect(token proxmox.Options) (*proxmox.Client, error) {
+	token.URL, token.CA, token.OnCall = p.options.ProxmoxURL, p.proxmoxCA, p.metrics.proxmoxCall
+	return proxmox.Connect(token)
 }

@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 
 	"github.com/spf13/pflag"
@@ -42,11 +41,7 @@ func (p *parts) addGateway(context.Context) error {
 	if o.Gateway.Listen == "" {
 		return nil
 	}
-	ca, err := optionalFile(o.ProxmoxCAFile)
-	if err != nil {
-		return fmt.Errorf("read --proxmox-ca-file: %w", err)
-	}
-	url, transport, err := proxmox.Wire(o.ProxmoxURL, ca)
+	url, transport, err := proxmox.Wire(o.ProxmoxURL, p.proxmoxCA)
 	if err != nil {
 		return err
 	}

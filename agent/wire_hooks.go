@@ -65,15 +65,9 @@ func (p *parts) addHooks(context.Context) error {
 		CAFile: filepath.Join(o.CertDir, "ca.crt"), Clock: p.clock, Found: p.wakeAll,
 		Lacks: p.capmox.Lacks, Again: p.capmoxChanged,
 	}
-	p.require(known{p.registration})
+	p.reconciler.Prerequisites = append(p.reconciler.Prerequisites, func(context.Context, *render.Class) error { return p.registration.Ready() })
 	return p.manager.Add(p.registration)
 }
-
-// known has classes wait until Cluster API knows the hooks that they ask for.
-type known struct{ registration *hooks.Registration }
-
-// Ensure is the registration's word.
-func (k known) Ensure(context.Context, *render.Class) error { return k.registration.Ready() }
 
 // wakeAll has every claim of Git looked at.
 func (p *parts) wakeAll() {

@@ -8,14 +8,10 @@ import (
 
 // addOrphans has orphaned VMs told, and deleted where a person asked.
 func (p *parts) addOrphans(context.Context) error {
-	ha, err := p.haManager()
-	if err != nil {
-		return err
-	}
 	events := p.events()
 	collector := &orphans.Collector{
 		Client: p.manager.GetClient(), Direct: p.manager.GetAPIReader(), Fleet: p.store.Fleet, Forget: p.lists.Forget, Events: events,
-		Proxmox: orphans.Proxmox{Machines: p.proxmox.Machines(), Changes: p.proxmox.Changes(), Tasks: p.proxmox.Tasks(), HA: ha},
+		Proxmox: orphans.Proxmox{Machines: p.proxmox.Machines(), Changes: p.proxmox.Changes(), Tasks: p.proxmox.Tasks(), HA: p.ha},
 	}
 	if err := orphans.Setup(p.manager, collector); err != nil {
 		return err

@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -15,18 +14,12 @@ import (
 // addVolumes has released volumes deleted, with each cluster's own token, and prepares what deletes all of a cluster's
 // with the agent's when it goes.
 func (p *parts) addVolumes(context.Context) error {
-	ca, err := optionalFile(p.options.ProxmoxCAFile)
-	if err != nil {
-		return fmt.Errorf("read --proxmox-ca-file: %w", err)
-	}
 	locks := &volumes.Locks{}
 	releaser := &volumes.Releaser{
 		Agent: p.proxmox, Claims: p.manager.GetClient(), Secrets: p.manager.GetAPIReader(), Fleet: p.store.Fleet, Board: p.board,
 		Locks: locks, Clock: p.clock, Every: p.options.VolumesEvery, Events: p.events(),
 		Connect: func(t volumes.Token) (volumes.Proxmox, error) {
-			return proxmox.Connect(proxmox.Options{
-				URL: p.options.ProxmoxURL, TokenID: t.ID, Secret: t.Secret, CA: ca, OnCall: p.metrics.proxmoxCall,
-			})
+			return p.connect(proxmox.Options{TokenID: t.ID, Secret: t.Secret})
 		},
 	}
 	p.volumes = keeper{&volumes.Drainer{Agent: p.proxmox, Locks: locks}, releaser}

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"kubehenge.dev/agent/machines"
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/proxmox"
 )
 
@@ -82,18 +82,7 @@ func (w *Watch) Why(namespace, machine string) (string, time.Time) {
 
 // Start implements manager.Runnable.
 func (w *Watch) Start(ctx context.Context) error {
-	tick := w.Clock.NewTicker(Every)
-	defer tick.Stop()
-	for {
-		if err := w.Round(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "Cannot look for what blocks machines; trying again")
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C():
-		}
-	}
+	return periodic.Loop{Name: "blockers", Clock: w.Clock, Round: w.Round, Pause: periodic.Every(Every)}.Start(ctx)
 }
 
 // Round looks at the machines that are stuck.
@@ -164,7 +153,7 @@ func stateOf(m *machines.Machine) string {
 	case m.VM.ID == 0 || m.VM.Busy:
 		return ""
 	case !m.Staying():
-		if m.VM.Reason != "DeletionFailed" {
+		if m.VM.Reason != machines.DeletionFailed {
 			return ""
 		}
 	case m.Ready:

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/agent/status"
 )
 
@@ -34,28 +35,9 @@ type Watch struct {
 	missing []string
 }
 
-// NeedLeaderElection keeps the looks to the leader.
-func (*Watch) NeedLeaderElection() bool { return true }
-
 // Start looks until the context ends.
 func (w *Watch) Start(ctx context.Context) error {
-	ctx = log.IntoContext(ctx, log.FromContext(ctx).WithName("capmox"))
-	said := ""
-	for {
-		err := w.Look(ctx)
-		switch {
-		case err == nil:
-			said = ""
-		case err.Error() != said && ctx.Err() == nil:
-			said = err.Error()
-			log.FromContext(ctx).Info("Cannot see whether capmox is patched; what was known of it stays", "why", said)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-w.Clock.After(Every):
-		}
-	}
+	return periodic.Loop{Name: "capmox", Clock: w.Clock, Round: w.Look, Pause: periodic.Every(Every)}.Start(ctx)
 }
 
 // Look looks once. Where it cannot be told, what was known stays, and nothing is held that was not held before: capmox's

@@ -89,12 +89,12 @@ func (w *world) damaged() {
 func TestTheAgentMayBeKilledAfterAnyStep(t *testing.T) {
 	for name, l := range lives {
 		for _, s := range l.steps {
-			t.Run(name+", killed after "+s.name, func(t *testing.T) {
+			t.Run(name+", killed after "+s.Name, func(t *testing.T) {
 				t.Parallel()
 				w := newWorld(t)
 				l.prepare(w)
 				w.events.notes = nil
-				w.killAfter(s.name, func() error { return l.run(w) })
+				w.killAfter(s.Name, func() error { return l.run(w) })
 				w.until(func() error { return l.run(w) })
 				if wrong := l.check(w); len(wrong) > 0 {
 					t.Error(strings.Join(wrong, "\n"))

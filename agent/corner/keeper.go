@@ -20,6 +20,7 @@ import (
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // Settings are what clusters are told about Proxmox VE, and how old their tokens get.
@@ -113,8 +114,7 @@ type Keeper struct {
 	memory   map[types.NamespacedName]remembered
 	identity string // of the management cluster, once it was read
 
-	// interrupt stops the work after the named step as a crash would; tests only.
-	interrupt func(step string) error
+	interrupt steps.Hook // tests only
 }
 
 // New is a Keeper that reads the lists of seen, and tells it of its writes. The fields are to be set.
@@ -123,12 +123,14 @@ func New(seen *proxmox.Cache) *Keeper {
 }
 
 // step is one named part of a sequence. Each may be repeated, and the agent may be killed after any of them.
-type step struct {
-	name string
+type step = steps.Step[fix]
+
+// fix finds what is missing, and adds it.
+type fix struct {
 	// missing says what is to be done, from what was seen alone; empty for nothing.
 	missing func(*work) string
-	// do does it.
-	do func(*work, context.Context) error
+	// apply does it.
+	apply func(*work, context.Context) error
 	// told is true where what is missing once the corner was whole was taken away by somebody.
 	told bool
 }
@@ -250,29 +252,26 @@ func (k *Keeper) forget(key types.NamespacedName) {
 }
 
 // run takes the steps in order. The lists are read anew after a run that changed something.
-func (w *work) run(ctx context.Context, steps []step) error {
+func (w *work) run(ctx context.Context, list []step) error {
 	defer func() {
 		w.keep()
 		if w.wrote {
 			w.seen.Forget()
 		}
 	}()
-	for _, s := range steps {
-		if what := s.missing(w); what != "" {
-			if err := s.do(w, ctx); err != nil {
-				return w.explain(s.name, err)
-			}
-			if s.told {
-				w.did = append(w.did, what)
-			}
+	return steps.Run(list, steps.Options{Interrupt: w.interrupt}, func(s step) error {
+		what := s.Do.missing(w)
+		if what == "" {
+			return nil
 		}
-		if w.interrupt != nil {
-			if err := w.interrupt(s.name); err != nil {
-				return err
-			}
+		if err := s.Do.apply(w, ctx); err != nil {
+			return w.explain(s.Name, err)
 		}
-	}
-	return nil
+		if s.Do.told {
+			w.did = append(w.did, what)
+		}
+		return nil
+	})
 }
 
 // write notes that a write may have had an effect, and passes on its error: what Proxmox VE refused has none, so that
@@ -305,17 +304,8 @@ const taskPatience = 30 * time.Second
 func (w *work) tell(ctx context.Context, kind, reason, note string) {
 	log.FromContext(ctx).Info(note, "cluster", w.at.cluster.String())
 	if w.Events != nil {
-		w.Events.Eventf(w.Claim, nil, kind, reason, "Corner", "%s", short(note))
+		w.Events.Eventf(w.Claim, nil, kind, reason, "Corner", "%s", note)
 	}
-}
-
-// short keeps a note within the API's limit of 1,024 bytes.
-func short(note string) string {
-	const most = 1000
-	if len(note) <= most {
-		return note
-	}
-	return strings.ToValidUTF8(note[:most], "")
 }
 
 func (w *work) tellPutBack(ctx context.Context) {

@@ -12,7 +12,7 @@ import (
 func TestAnAgentThatLostTheLeadDoesNoLastingHarm(t *testing.T) {
 	for name, l := range lives {
 		for _, s := range l.steps {
-			t.Run(name+", held up after "+s.name, func(t *testing.T) {
+			t.Run(name+", held up after "+s.Name, func(t *testing.T) {
 				t.Parallel()
 				w := newWorld(t)
 				l.prepare(w)
@@ -20,7 +20,7 @@ func TestAnAgentThatLostTheLeadDoesNoLastingHarm(t *testing.T) {
 				held := *w
 				led := false
 				held.keeper.interrupt = func(step string) error {
-					if step == s.name && !led {
+					if step == s.Name && !led {
 						led = true
 						w.start()
 						w.until(func() error { return l.run(w) })

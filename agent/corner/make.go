@@ -17,20 +17,20 @@ import (
 // making is how a corner is made and kept, in order. The token comes last of what is in Proxmox VE, so that it is never
 // handed out before it is worth something.
 var making = []step{
-	{"pool", poolMissing, (*work).makePool, true},
-	{"pool members", membersMissing, (*work).takeMembers, true},
-	{"user", userMissing, (*work).makeUser, true},
-	{"user's rights", userGrantsMissing, (*work).makeUserGrants, true},
-	{"owner VM", ownerMissing, (*work).makeOwner, true},
-	{"owner VM's tags", ownerUnmarked, (*work).markOwner, true},
-	{"owner VM's status", ownerRuns, (*work).stopOwner, true},
-	{"owner VM's protection", ownerBare, (*work).protectOwner, false},
-	{"token", tokenMissing, (*work).makeToken, false},
-	{"token's rights", tokenGrantsMissing, (*work).makeTokenGrants, false},
-	{"Secret", secretMissing, (*work).storeSecret, false},
-	{"ClusterResourceSet", setMissing, (*work).applySet, true},
-	{"mark on the Cluster", readyMissing, (*work).markReady, false},
-	{"former token", formerLeft, (*work).retire, false},
+	{Name: "pool", Do: fix{poolMissing, (*work).makePool, true}},
+	{Name: "pool members", Do: fix{membersMissing, (*work).takeMembers, true}},
+	{Name: "user", Do: fix{userMissing, (*work).makeUser, true}},
+	{Name: "user's rights", Do: fix{userGrantsMissing, (*work).makeUserGrants, true}},
+	{Name: "owner VM", Do: fix{ownerMissing, (*work).makeOwner, true}},
+	{Name: "owner VM's tags", Do: fix{ownerUnmarked, (*work).markOwner, true}},
+	{Name: "owner VM's status", Do: fix{ownerRuns, (*work).stopOwner, true}},
+	{Name: "owner VM's protection", Do: fix{ownerBare, (*work).protectOwner, false}},
+	{Name: "token", Do: fix{tokenMissing, (*work).makeToken, false}},
+	{Name: "token's rights", Do: fix{tokenGrantsMissing, (*work).makeTokenGrants, false}},
+	{Name: "Secret", Do: fix{secretMissing, (*work).storeSecret, false}},
+	{Name: "ClusterResourceSet", Do: fix{setMissing, (*work).applySet, true}},
+	{Name: "mark on the Cluster", Do: fix{readyMissing, (*work).markReady, false}},
+	{Name: "former token", Do: fix{formerLeft, (*work).retire, false}},
 }
 
 // RestorePool puts back the pool of a cluster that exists, so that whatever needs the pool finds it. It does nothing

@@ -46,8 +46,8 @@ func TestNoWriteComesBehindTheLastStep(t *testing.T) {
 			reached[step] = true
 		}
 		for _, s := range l.steps {
-			if !reached[s.name] {
-				t.Errorf("%s: the kill point of %s was not reached", name, s.name)
+			if !reached[s.Name] {
+				t.Errorf("%s: the kill point of %s was not reached", name, s.Name)
 			}
 		}
 	}

@@ -18,15 +18,15 @@ import (
 // removing is how a corner goes, in order, once the Cluster is gone. The pool goes last, with the allocation in its
 // comment, and is package allocation's.
 var removing = []step{
-	{"machines", machinesLeft, (*work).waitForMachines, false},
-	{"VMs that no list shows", unseenLeft, (*work).askForUnseen, false},
-	{"volumes", ownerLeft, (*work).releaseVolumes, false},
-	{"owner VM's protection", ownerLeft, (*work).unprotectOwner, false},
-	{"owner VM", ownerLeft, (*work).removeOwner, false},
-	{"ClusterResourceSet", carriersLeft, (*work).removeCarriers, false},
-	{"tokens", tokensLeft, (*work).removeTokens, false},
-	{"rights", grantsLeft, (*work).removeGrants, false},
-	{"user", userLeft, (*work).removeUser, false},
+	{Name: "machines", Do: fix{machinesLeft, (*work).waitForMachines, false}},
+	{Name: "VMs that no list shows", Do: fix{unseenLeft, (*work).askForUnseen, false}},
+	{Name: "volumes", Do: fix{ownerLeft, (*work).releaseVolumes, false}},
+	{Name: "owner VM's protection", Do: fix{ownerLeft, (*work).unprotectOwner, false}},
+	{Name: "owner VM", Do: fix{ownerLeft, (*work).removeOwner, false}},
+	{Name: "ClusterResourceSet", Do: fix{carriersLeft, (*work).removeCarriers, false}},
+	{Name: "tokens", Do: fix{tokensLeft, (*work).removeTokens, false}},
+	{Name: "rights", Do: fix{grantsLeft, (*work).removeGrants, false}},
+	{Name: "user", Do: fix{userLeft, (*work).removeUser, false}},
 }
 
 // Remove removes the cluster's corner but for its pool. Call it only when the Cluster is gone from the management

@@ -1,6 +1,7 @@
 package corner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -9,8 +10,8 @@ import (
 	"k8s.io/utils/clock"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/api/v1alpha1"
 )
 
@@ -35,21 +36,7 @@ type Watch struct {
 
 // Start compares until the context ends.
 func (w *Watch) Start(ctx context.Context) error {
-	if w.Interval == 0 {
-		w.Interval = DefaultInterval
-	}
-	tick := w.Clock.NewTicker(w.Interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C():
-		}
-		if err := w.Once(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Info("Cannot compare the clusters' corners with Proxmox VE; trying again", "why", err.Error())
-		}
-	}
+	return periodic.Loop{Name: "corner", Clock: w.Clock, Round: w.Once, Pause: periodic.Every(cmp.Or(w.Interval, DefaultInterval))}.Start(ctx)
 }
 
 // Once compares once.
@@ -105,7 +92,7 @@ func (w *work) differs() bool {
 	}
 	w.who = w.knownIdentity()
 	for _, s := range making {
-		if s.missing(w) != "" {
+		if s.Do.missing(w) != "" {
 			return true
 		}
 	}

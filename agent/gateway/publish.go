@@ -9,9 +9,9 @@ import (
 	corev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"kubehenge.dev/agent/capmox"
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/api/v1alpha1"
 )
 
@@ -28,25 +28,9 @@ type Publisher struct {
 // publishEvery is the time between two writes: somebody may have changed the ConfigMap, or installed the provider.
 const publishEvery = time.Minute
 
-// NeedLeaderElection leaves it to the leader.
-func (*Publisher) NeedLeaderElection() bool { return true }
-
 // Start writes until the context ends.
 func (p *Publisher) Start(ctx context.Context) error {
-	said := ""
-	for {
-		if err := p.Publish(ctx); err == nil {
-			said = ""
-		} else if err.Error() != said && ctx.Err() == nil {
-			said = err.Error()
-			log.FromContext(ctx).Info("Cannot tell the provider who vouches for the gateway", "why", said)
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-p.Clock.After(publishEvery):
-		}
-	}
+	return periodic.Loop{Name: "gateway", Clock: p.Clock, Round: p.Publish, Pause: periodic.Every(publishEvery)}.Start(ctx)
 }
 
 // Publish writes once.

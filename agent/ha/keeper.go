@@ -18,6 +18,7 @@ import (
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // Lists are Proxmox VE's lists as the agent's own token sees them; *proxmox.Cache has them.
@@ -51,9 +52,8 @@ type Keeper struct {
 	// cleaned is true once HA is off and nothing of ours is left there, so that the manager need not be asked.
 	cleaned bool
 	// told is what was said of each cluster that the board has a notice of, errors of the moment left out.
-	told map[types.NamespacedName]status.Notice
-	// interrupt stops the work after the named step as a crash would; tests only.
-	interrupt func(step string) error
+	told      map[types.NamespacedName]status.Notice
+	interrupt steps.Hook // tests only
 }
 
 // Round looks at every cluster once and answers whether a machine is held, so that the next should come soon. A

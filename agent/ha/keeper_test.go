@@ -11,6 +11,7 @@ import (
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
 	"kubehenge.dev/proxmox/simulator"
+	"kubehenge.dev/steps"
 )
 
 // whole is what the HA manager has of shop when all is as it is to be.
@@ -345,17 +346,17 @@ func TestAKeeperKilledAfterAnyStepGoesOnWhereItWas(t *testing.T) {
 		"while the cluster is deleted":     {func(w *world) { w.settle(); w.Delete(w.LiveCluster(shop)) }, nil, []string{"", "", "", ""}},
 		"while a moved worker is recorded": {func(w *world) { w.settle(); w.move(20004, "pve2") }, whole, []string{"in-ha", "in-ha", "in-ha", ""}},
 	} {
-		for _, st := range steps {
-			t.Run(name+", after "+st.name, func(t *testing.T) {
+		for _, st := range sequence {
+			t.Run(name+", after "+st.Name, func(t *testing.T) {
 				w := newWorld(t, v9)
 				change.begin(w)
 				w.keeper.interrupt = func(step string) error {
-					if step == st.name {
-						return errInterrupt
+					if step == st.Name {
+						return steps.ErrInterrupted
 					}
 					return nil
 				}
-				if _, err := w.keeper.Round(t.Context()); !errors.Is(err, errInterrupt) {
+				if _, err := w.keeper.Round(t.Context()); !errors.Is(err, steps.ErrInterrupted) {
 					t.Fatalf("it was not interrupted: %v", err)
 				}
 				w.wantOrder()

@@ -37,7 +37,7 @@ func TestNoWriteComesBehindTheLastStep(t *testing.T) {
 		if behind > 0 || points.Most == 0 {
 			t.Errorf("%s: %d writes come behind the last step; the most between two steps is %d", name, behind, points.Most)
 		}
-		if len(points.Reached) < len(steps) {
+		if len(points.Reached) < len(sequence) {
 			t.Errorf("%s: only %v were reached", name, points.Reached)
 		}
 	}

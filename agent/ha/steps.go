@@ -2,7 +2,6 @@ package ha
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -11,44 +10,34 @@ import (
 	"kubehenge.dev/agent/machines"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // step is one part of carrying out a plan. Each acts on what the plan found missing, so that the agent may be killed
 // between any two: the next round's plan holds what is left.
-type step struct {
-	name string
-	run  func(*Keeper, context.Context, *look, plan) error
-}
+type step = steps.Step[func(*Keeper, context.Context, *look, plan) error]
 
-// steps are in an order that never leaves a VM in HA without its hook, nor a rule with a VM that is out.
-var steps = []step{
-	{"hold", (*Keeper).hold},
-	{"mark moved VMs", (*Keeper).mark},
-	{"narrow rules", (*Keeper).narrow},
-	{"take out", (*Keeper).takeOut},
-	{"group", (*Keeper).group},
-	{"put in", (*Keeper).putIn},
-	{"widen rules", (*Keeper).widen},
-	{"drop the group", (*Keeper).dropGroup},
-	{"unmark", (*Keeper).unmark},
-	{"let go", (*Keeper).letGo},
+// These steps are in an order that never leaves a VM in HA without its hook, nor a rule with a VM that is out.
+var sequence = []step{
+	{Name: "hold", Do: (*Keeper).hold},
+	{Name: "mark moved VMs", Do: (*Keeper).mark},
+	{Name: "narrow rules", Do: (*Keeper).narrow},
+	{Name: "take out", Do: (*Keeper).takeOut},
+	{Name: "group", Do: (*Keeper).group},
+	{Name: "put in", Do: (*Keeper).putIn},
+	{Name: "widen rules", Do: (*Keeper).widen},
+	{Name: "drop the group", Do: (*Keeper).dropGroup},
+	{Name: "unmark", Do: (*Keeper).unmark},
+	{Name: "let go", Do: (*Keeper).letGo},
 }
-
-// errInterrupt stops the work as a crash would.
-var errInterrupt = errors.New("interrupted")
 
 func (k *Keeper) carryOut(ctx context.Context, l *look, p plan) error {
-	for _, st := range steps {
-		if err := st.run(k, ctx, l, p); err != nil {
-			return fmt.Errorf("%s of %s: %w", st.name, l.Key, err)
+	return steps.Run(sequence, steps.Options{Interrupt: k.interrupt}, func(st step) error {
+		if err := st.Do(k, ctx, l, p); err != nil {
+			return fmt.Errorf("%s of %s: %w", st.Name, l.Key, err)
 		}
-		if k.interrupt != nil {
-			if err := k.interrupt(st.name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+		return nil
+	})
 }
 
 func (k *Keeper) hold(ctx context.Context, _ *look, p plan) error {

@@ -18,8 +18,8 @@ import (
 	"k8s.io/utils/clock"
 	runtimev1 "sigs.k8s.io/cluster-api/api/runtime/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 )
@@ -58,31 +58,18 @@ type Registration struct {
 	found bool
 }
 
-// NeedLeaderElection keeps the Registration to the leader.
-func (*Registration) NeedLeaderElection() bool { return true }
-
 // Start works until the context ends.
 func (r *Registration) Start(ctx context.Context) error {
-	ctx = log.IntoContext(ctx, log.FromContext(ctx).WithName("hooks"))
-	said := ""
-	for {
+	pause := restBad
+	round := func(ctx context.Context) error {
 		found, err := r.keep(ctx)
-		if err != nil && err.Error() != said {
-			log.FromContext(ctx).Error(err, "Could not register the hooks; trying again")
-			said = err.Error()
-		}
 		r.note(found && err == nil)
-		rest := restBad
-		if found && err == nil {
-			rest, said = restGood, ""
+		if pause = restBad; found && err == nil {
+			pause = restGood
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-r.Clock.After(rest):
-		case <-r.Again:
-		}
+		return err
 	}
+	return periodic.Loop{Name: "hooks", Clock: r.Clock, Round: round, Pause: func() time.Duration { return pause }, Wake: r.Again}.Start(ctx)
 }
 
 func (r *Registration) note(found bool) {

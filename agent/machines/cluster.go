@@ -88,14 +88,14 @@ func join(all map[types.NamespacedName]*Cluster, list []clusterv1.Machine, vms [
 		}
 		at := types.NamespacedName{Namespace: m.Namespace, Name: list[i].Spec.InfrastructureRef.Name}
 		if vm := byName[at]; vm != nil {
-			m.VM = newVM(vm)
+			m.VM = ReadVM(vm)
 			delete(byName, at)
 		}
 		c.Machines = append(c.Machines, m)
 	}
 	for at, vm := range byName {
 		if c := all[types.NamespacedName{Namespace: at.Namespace, Name: vm.GetLabels()[clusterv1.ClusterNameLabel]}]; c != nil {
-			c.Strays = append(c.Strays, newVM(vm))
+			c.Strays = append(c.Strays, ReadVM(vm))
 		}
 	}
 	for _, c := range all {

@@ -4,17 +4,11 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"kubehenge.dev/api/v1alpha1"
 )
-
-// Kind is capmox's machine; its module cannot be imported.
-var Kind = schema.GroupVersionKind{Group: "infrastructure.cluster.x-k8s.io", Version: "v1alpha2", Kind: "ProxmoxMachine"}
 
 // Machine is one machine of a cluster, as live objects have it.
 type Machine struct {
@@ -49,35 +43,6 @@ type Machine struct {
 	Owner string
 	// VM is what the provider has made of it.
 	VM VM
-}
-
-// VM is what capmox says of a machine's VM.
-type VM struct {
-	// Name is the ProxmoxMachine's and the VM's; empty before there is one.
-	Name string
-	UID  types.UID
-	// ID is the VMID; 0 before the clone call was answered.
-	ID int
-	// ProviderID is proxmox:// and the VM's SMBIOS UUID; empty before the provider has seen the VM.
-	ProviderID string
-	// Pool is the Proxmox VE pool that the VM is cloned into.
-	Pool string
-	// Node is the Proxmox VE node that the provider has recorded.
-	Node string
-	// Mark is the node that the provider was told to look on; empty mostly.
-	Mark string
-	// Provisioned is true once the provider takes the VM for ready, Addressed once it gave it an address.
-	Provisioned, Addressed bool
-	// Busy is true while the provider follows a task of Proxmox VE.
-	Busy bool
-	// Paused is true while the provider leaves the VM alone, Spared where the agent has seen to that.
-	Paused, Spared bool
-	// Nudged is when the agent last had the provider look again, in RFC 3339; empty for never.
-	Nudged string
-	// Done is true when the condition VirtualMachineProvisioned holds; Reason and Message are that condition's, the
-	// reason being capmox's state machine (api/v1alpha2/conditions_consts.go).
-	Done            bool
-	Reason, Message string
 }
 
 // Key is the cluster that the machine belongs to.
@@ -120,50 +85,4 @@ func newMachine(m *clusterv1.Machine) *Machine {
 func has(annotations map[string]string, name string) bool {
 	_, there := annotations[name]
 	return there
-}
-
-// provisioned is the condition whose reason is capmox's state machine.
-const provisioned = "VirtualMachineProvisioned"
-
-func newVM(u *unstructured.Unstructured) VM {
-	notes := u.GetAnnotations()
-	vm := VM{Name: u.GetName(), UID: u.GetUID(), ID: number(u.Object, "spec", "virtualMachineID"), Mark: notes[v1alpha1.ProxmoxNodeAnnotation],
-		Paused: has(notes, clusterv1.PausedAnnotation), Spared: notes[clusterv1.PausedAnnotation] == ByAgent, Nudged: notes[v1alpha1.NudgeAnnotation]}
-	vm.ProviderID, _, _ = unstructured.NestedString(u.Object, "spec", "providerID")
-	vm.Pool, _, _ = unstructured.NestedString(u.Object, "spec", "pool")
-	vm.Node, _, _ = unstructured.NestedString(u.Object, "status", "proxmoxNode")
-	vm.Provisioned, _, _ = unstructured.NestedBool(u.Object, "status", "initialization", "provisioned")
-	addresses, _, _ := unstructured.NestedFieldNoCopy(u.Object, "status", "addresses")
-	list, _ := addresses.([]any)
-	vm.Addressed = len(list) > 0
-	task, _, _ := unstructured.NestedString(u.Object, "status", "taskRef")
-	vm.Busy = task != ""
-	vm.condition(u)
-	return vm
-}
-
-func (vm *VM) condition(u *unstructured.Unstructured) {
-	conditions, _, _ := unstructured.NestedFieldNoCopy(u.Object, "status", "conditions")
-	list, _ := conditions.([]any)
-	for _, item := range list {
-		c, ok := item.(map[string]any)
-		if !ok || c["type"] != provisioned {
-			continue
-		}
-		vm.Done = c["status"] == string(metav1.ConditionTrue)
-		vm.Reason, _ = c["reason"].(string)
-		vm.Message, _ = c["message"].(string)
-	}
-}
-
-// number reads a whole number, which JSON decoders make an int64 or a float64.
-func number(o map[string]any, path ...string) int {
-	value, _, _ := unstructured.NestedFieldNoCopy(o, path...)
-	switch n := value.(type) {
-	case int64:
-		return int(n)
-	case float64:
-		return int(n)
-	}
-	return 0
 }

@@ -34,7 +34,7 @@ func RecordsFrom(r client.Reader) Records {
 		for i := range list.Items {
 			u := &list.Items[i]
 			task, _, _ := unstructured.NestedString(u.Object, "status", "taskRef")
-			records = append(records, Record{VM: newVM(u), Namespace: u.GetNamespace(), Leaving: u.GetDeletionTimestamp() != nil, Task: task})
+			records = append(records, Record{VM: ReadVM(u), Namespace: u.GetNamespace(), Leaving: u.GetDeletionTimestamp() != nil, Task: task})
 		}
 		return records, nil
 	}

@@ -19,6 +19,7 @@ import (
 	"kubehenge.dev/agent/machines"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // Proxmox is what of Proxmox VE the collector uses.
@@ -44,8 +45,7 @@ type Collector struct {
 	// Events tells people at the claim what was done; nil tells nobody.
 	Events events.EventRecorder
 
-	// interrupt stops the work after the named step as a crash would; tests only.
-	interrupt func(step string) error
+	interrupt steps.Hook // tests only
 }
 
 // Setup adds the collector to a manager; it works on claims that carry the annotation of `kubehenge gc`.
@@ -83,7 +83,7 @@ func (c *Collector) Reconcile(ctx context.Context, req reconcile.Request) (recon
 	for _, id := range ids {
 		err := c.collect(ctx, claim, id)
 		switch {
-		case errors.Is(err, errInterrupt):
+		case errors.Is(err, steps.ErrInterrupted):
 			return reconcile.Result{}, err
 		case err != nil:
 			log.FromContext(ctx).Info("Cannot remove an orphan; trying again", "cluster", req.String(), "vmid", id, "why", err.Error())
@@ -121,22 +121,16 @@ type doomed struct {
 }
 
 // step is one part of a removal; it looks first whether it is done, so that the agent may be killed between any two.
-type step struct {
-	name string
-	run  func(*Collector, context.Context, *doomed) error
-}
+type step = steps.Step[func(*Collector, context.Context, *doomed) error]
 
-// steps remove a VM. Out of HA comes first: Proxmox VE deletes nothing that is in it, and stopping such a VM is a wish
+// These steps remove a VM. Out of HA comes first: Proxmox VE deletes nothing that is in it, and stopping such a VM is a wish
 // that the HA manager fulfils later.
-var steps = []step{
-	{"out of HA", (*Collector).takeOut},
-	{"stop", (*Collector).stop},
-	{"delete", (*Collector).remove},
-	{"told", (*Collector).told},
+var removing = []step{
+	{Name: "out of HA", Do: (*Collector).takeOut},
+	{Name: "stop", Do: (*Collector).stop},
+	{Name: "delete", Do: (*Collector).remove},
+	{Name: "told", Do: (*Collector).told},
 }
-
-// errInterrupt stops the work as a crash would.
-var errInterrupt = errors.New("interrupted")
 
 // collect removes one VM, if it is there, listed at the claim and still nobody's. All three are looked at anew.
 func (c *Collector) collect(ctx context.Context, claim *v1alpha1.ClusterClaim, id int) error {
@@ -157,17 +151,7 @@ func (c *Collector) collect(ctx context.Context, claim *v1alpha1.ClusterClaim, i
 		return nil
 	}
 	d := &doomed{claim, guests[at]}
-	for _, st := range steps {
-		if err := st.run(c, ctx, d); err != nil {
-			return fmt.Errorf("%s: %w", st.name, err)
-		}
-		if c.interrupt != nil {
-			if err := c.interrupt(st.name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return steps.Run(removing, steps.Options{Interrupt: c.interrupt}, func(st step) error { return st.Wrap(st.Do(c, ctx, d)) })
 }
 
 // refusal is why a VM is not removed though a person named it; empty where nothing speaks against it.

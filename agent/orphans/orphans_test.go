@@ -18,6 +18,7 @@ import (
 	"kubehenge.dev/proxmox"
 	"kubehenge.dev/proxmox/access"
 	"kubehenge.dev/proxmox/simulator"
+	"kubehenge.dev/steps"
 )
 
 const told = "VM 20013 (left) and VM 20014 (runs) are orphaned: check them, then run kubehenge gc team-a/shop"
@@ -231,18 +232,18 @@ func TestWithoutTheTokenForHAWhatIsInItStaysAndIsTold(t *testing.T) {
 }
 
 func TestACollectorKilledAfterAnyStepGoesOnWhereItWas(t *testing.T) {
-	for _, st := range steps {
-		t.Run(st.name, func(t *testing.T) {
+	for _, st := range removing {
+		t.Run(st.Name, func(t *testing.T) {
 			w := newWorld(t)
 			w.pass(patience)
 			w.ask("20014")
 			w.collector.interrupt = func(step string) error {
-				if step == st.name {
-					return errInterrupt
+				if step == st.Name {
+					return steps.ErrInterrupted
 				}
 				return nil
 			}
-			if err := w.collect(); !errors.Is(err, errInterrupt) {
+			if err := w.collect(); !errors.Is(err, steps.ErrInterrupted) {
 				t.Fatalf("it was not interrupted: %v", err)
 			}
 			w.start()
@@ -273,7 +274,7 @@ func TestThereIsAKillPointBetweenAnyTwoWrites(t *testing.T) {
 	if err := w.collect(); err != nil {
 		t.Fatal(err)
 	}
-	if behind := points.End(); behind != 1 || points.Most != 1 || len(points.Reached) != len(steps) {
+	if behind := points.End(); behind != 1 || points.Most != 1 || len(points.Reached) != len(removing) {
 		t.Errorf("%d writes behind the last step of %v, up to %d before %s", behind, points.Reached, points.Most, points.At)
 	}
 }

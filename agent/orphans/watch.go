@@ -10,9 +10,9 @@ import (
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"kubehenge.dev/agent/machines"
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
@@ -72,18 +72,7 @@ type spell struct {
 
 // Start looks until the context ends.
 func (w *Watch) Start(ctx context.Context) error {
-	ticker := w.Clock.NewTicker(Every)
-	defer ticker.Stop()
-	for {
-		if err := w.Look(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "Cannot look for orphaned VMs; trying again")
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C():
-		}
-	}
+	return periodic.Loop{Name: "orphans", Clock: w.Clock, Round: w.Look, Pause: periodic.Every(Every)}.Start(ctx)
 }
 
 // Look compares once what Proxmox VE shows with what machines there are.

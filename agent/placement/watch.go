@@ -12,8 +12,8 @@ import (
 	"k8s.io/utils/clock"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/agent/sync"
 	"kubehenge.dev/proxmox"
@@ -68,44 +68,9 @@ func (p *Placement) Prepare() {
 	p.crowded, p.busy = map[types.NamespacedName]bool{}, map[types.NamespacedName]bool{}
 }
 
-// NeedLeaderElection keeps the looks to the leader.
-func (*Placement) NeedLeaderElection() bool { return true }
-
 // Start looks until the context ends.
 func (p *Placement) Start(ctx context.Context) error {
-	ctx = log.IntoContext(ctx, log.FromContext(ctx).WithName("placement"))
-	said := ""
-	for {
-		if err := p.look(ctx); err != nil && err.Error() != said {
-			log.FromContext(ctx).Error(err, "Cannot see Proxmox VE's nodes; what is listed stays")
-			said = err.Error()
-		} else if err == nil {
-			said = ""
-		}
-		if !p.rest(ctx) {
-			return nil
-		}
-	}
-}
-
-// rest waits until the next look is due; false when the context has ended.
-func (p *Placement) rest(ctx context.Context) bool {
-	begun := p.Clock.Now()
-	timer := p.Clock.NewTimer(p.interval())
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-timer.C():
-		return true
-	case <-p.kick:
-	}
-	select {
-	case <-ctx.Done():
-		return false
-	case <-p.Clock.After(restLook - p.Clock.Since(begun)):
-		return true
-	}
+	return periodic.Loop{Name: "placement", Clock: p.Clock, Round: p.look, Pause: p.interval, Wake: p.kick, Gap: restLook}.Start(ctx)
 }
 
 func (p *Placement) interval() time.Duration {

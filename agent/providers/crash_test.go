@@ -10,6 +10,7 @@ import (
 	"kubehenge.dev/agent/machines/machinestest"
 	"kubehenge.dev/agent/sync"
 	"kubehenge.dev/api/v1alpha1"
+	"kubehenge.dev/steps"
 )
 
 // way is one of the two ways of a distribution's providers.
@@ -54,15 +55,15 @@ func (w way) prepared(t *testing.T) *world {
 func TestTheAgentMayBeKilledAfterAnyStep(t *testing.T) {
 	for name, way := range ways {
 		for _, s := range way.steps {
-			t.Run(name+", killed after "+s.name, func(t *testing.T) {
+			t.Run(name+", killed after "+s.Name, func(t *testing.T) {
 				w := way.prepared(t)
 				w.p.interrupt = func(step string) error {
-					if step == s.name {
-						return errInterrupt
+					if step == s.Name {
+						return steps.ErrInterrupted
 					}
 					return nil
 				}
-				if err := way.run(w); !errors.Is(err, errInterrupt) {
+				if err := way.run(w); !errors.Is(err, steps.ErrInterrupted) {
 					t.Fatalf("it was not interrupted: %v", err)
 				}
 				w.start()

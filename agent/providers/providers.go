@@ -8,6 +8,7 @@ import (
 	gosync "sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,10 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/agent/sync"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/render"
+	"kubehenge.dev/steps"
 )
 
 // How often is looked whether providers that start serve by now, and whether others are in use.
@@ -56,17 +59,13 @@ type Providers struct {
 	starting map[string]*render.Class
 	idle     map[string]time.Time
 
-	// interrupt stops the work after the named step as a crash would; tests only.
-	interrupt func(step string) error
+	interrupt steps.Hook // tests only
 }
 
 // Prepare makes it ready; call it once.
 func (p *Providers) Prepare() {
 	p.serving, p.starting, p.idle = map[string]bool{}, map[string]*render.Class{}, map[string]time.Time{}
 }
-
-// NeedLeaderElection keeps the scaling to the leader.
-func (*Providers) NeedLeaderElection() bool { return true }
 
 // Ensure is nil once the providers of a class's distribution serve; it scales them up where they do not run.
 func (p *Providers) Ensure(ctx context.Context, class *render.Class) error {
@@ -154,22 +153,13 @@ func (p *Providers) serves(ctx context.Context, class *render.Class) error {
 
 // Start works until the context ends.
 func (p *Providers) Start(ctx context.Context) error {
-	ctx = log.IntoContext(ctx, log.FromContext(ctx).WithName("providers"))
-	start, use := p.Clock.NewTicker(startInterval), p.Clock.NewTicker(useInterval)
-	defer start.Stop()
-	defer use.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-start.C():
-			p.greet(ctx)
-		case <-use.C():
-			if err := p.rest(ctx); err != nil {
-				log.FromContext(ctx).Error(err, "Cannot stop providers that nothing uses; trying again")
-			}
-		}
+	greet := func(ctx context.Context) error { p.greet(ctx); return nil }
+	var loops errgroup.Group // two, so that a webhook that does not answer delays nothing else
+	for _, l := range []periodic.Loop{{Round: greet, Pause: periodic.Every(startInterval)}, {Round: p.rest, Pause: periodic.Every(useInterval)}} {
+		l.Name, l.Clock = "providers", p.Clock
+		loops.Go(func() error { return l.Start(ctx) })
 	}
+	return loops.Wait()
 }
 
 // greet looks whether providers that start serve by now, and wakes the claims that wait for them.
@@ -221,5 +211,3 @@ func (p *Providers) classesOf(ctx context.Context, distributionName string) ([]s
 	}
 	return names, nil
 }
-
-var _ sync.Providers = (*Providers)(nil)

@@ -5,20 +5,17 @@ import (
 	"errors"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"kubehenge.dev/steps"
 )
 
 // step is one part of starting or stopping the providers of a distribution. Each looks before it acts, so that it may
 // be repeated, and the agent killed after any of them.
-type step struct {
-	name string
-	// run says whether it had nothing to do.
-	run func(p *Providers, ctx context.Context, distribution string) (was bool, err error)
-	// first is true for one that must have nothing to do before the next may follow.
-	first bool
-}
+// Its function says whether it had nothing to do.
+type step = steps.Step[func(p *Providers, ctx context.Context, distribution string) (was bool, err error)]
 
-// errInterrupt stops the work as a crash would.
-var errInterrupt = errors.New("interrupted")
+// errLater ends the steps for this round without a failure.
+var errLater = errors.New("the next round goes on")
 
 // starting are the steps by which a distribution's providers run.
 func starting(distribution string) []step { return scaling(distribution, 1) }
@@ -27,18 +24,18 @@ func starting(distribution string) []step { return scaling(distribution, 1) }
 // go first, and a class that comes meanwhile must not take the providers for serving.
 func stopping(distribution string) []step {
 	return append([]step{
-		{"remove classes", (*Providers).removeClasses, true},
-		{"forget that they serve", (*Providers).forget, false},
+		{Name: "remove classes", Do: (*Providers).removeClasses},
+		{Name: "forget that they serve", Do: (*Providers).forget},
 	}, scaling(distribution, 0)...)
 }
 
 // scaling is a step for each provider.
 func scaling(distribution string, replicas int32) []step {
-	var steps []step
+	var list []step
 	for _, key := range Deployments[distribution] {
-		steps = append(steps, step{"scale " + key.Name, scaleOne(key, replicas), false})
+		list = append(list, step{Name: "scale " + key.Name, Do: scaleOne(key, replicas)})
 	}
-	return steps
+	return list
 }
 
 func scaleOne(key types.NamespacedName, replicas int32) func(*Providers, context.Context, string) (bool, error) {
@@ -46,22 +43,17 @@ func scaleOne(key types.NamespacedName, replicas int32) func(*Providers, context
 }
 
 // take takes the steps in order, and says whether all of them were taken and none had anything to do.
-func (p *Providers) take(ctx context.Context, distribution string, steps []step) (was bool, err error) {
+func (p *Providers) take(ctx context.Context, distribution string, list []step) (was bool, err error) {
 	was = true
-	for _, s := range steps {
-		had, err := s.run(p, ctx, distribution)
-		if err == nil && p.interrupt != nil {
-			err = p.interrupt(s.name)
-		}
-		if err != nil {
-			return false, err
-		}
+	err = steps.Run(list, steps.Options{Interrupt: p.interrupt}, func(s step) error {
+		had, err := s.Do(p, ctx, distribution)
 		was = was && had
-		if s.first && !had {
-			return false, nil
-		}
+		return err
+	})
+	if errors.Is(err, errLater) {
+		return false, nil
 	}
-	return was, nil
+	return was && err == nil, err
 }
 
 func (p *Providers) forget(_ context.Context, distribution string) (bool, error) {

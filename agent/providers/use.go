@@ -84,7 +84,7 @@ func (p *Providers) removeClasses(ctx context.Context, d string) (gone bool, err
 			return false, err
 		}
 	}
-	return false, nil // the next look sees whether they are gone
+	return false, errLater // the next look sees whether they are gone
 }
 
 // use is a named reason for a distribution's providers to run.

@@ -43,14 +43,14 @@ func (a *ailment) since(g guest, now time.Time) time.Time {
 var ailments = []ailment{
 	// VMProvisionFailed is capmox's end of the road: no template, no storage for ISOs, no VMID, cloud-init's error.
 	{"given up", 0, func(m *machines.Machine, _ guest) string {
-		if m.VM.Reason != "VMProvisionFailed" {
+		if m.VM.Reason != machines.VMProvisionFailed {
 			return ""
 		}
 		return "cannot be built: " + status.ExplainProvider(m.VM.Message)
 	}},
 	// After a task that failed, capmox waits a minute and then says "invalid state" for ever (task.go, vm.go).
 	{"task failed", 30 * time.Second, func(m *machines.Machine, _ guest) string {
-		if m.VM.Reason != "TaskFailed" {
+		if m.VM.Reason != machines.TaskFailed {
 			return ""
 		}
 		return "is stuck after a failed Proxmox VE task: " + status.ExplainProvider(m.VM.Message)
@@ -58,8 +58,8 @@ var ailments = []ailment{
 	// A start call that was refused leads to PoweringOnFailed, in which no stage acts; a start task that failed is
 	// noted and, at best, tried again on the same node.
 	{"start failed", 90 * time.Second, func(m *machines.Machine, g guest) string {
-		refused := m.VM.Reason == "PoweringOnFailed"
-		failed := m.VM.Reason == "WaitingForVMPowerUp" && strings.Contains(m.VM.Message, "qmstart")
+		refused := m.VM.Reason == machines.PoweringOnFailed
+		failed := m.VM.Reason == machines.WaitingForVMPowerUp && strings.Contains(m.VM.Message, "qmstart")
 		if !g.stopped() || !refused && !failed {
 			return ""
 		}
@@ -68,7 +68,7 @@ var ailments = []ailment{
 	// A first try that failed, if only because one node was silent, leaves CloningFailed standing though a later
 	// clone succeeds: no stage configures or starts that VM, and it is taken for ready.
 	{"never configured", time.Minute, func(m *machines.Machine, g guest) string {
-		if m.VM.Reason != "CloningFailed" || !g.stopped() || g.Lock != "" || m.VM.Busy {
+		if m.VM.Reason != machines.CloningFailed || !g.stopped() || g.Lock != "" || m.VM.Busy {
 			return ""
 		}
 		return "is stuck: the provider does not continue after a repeated clone"
@@ -88,7 +88,7 @@ var ailments = []ailment{
 	}},
 	{"VM gone", time.Minute, func(m *machines.Machine, g guest) string {
 		switch {
-		case m.VM.Busy, slices.Contains([]string{"", "Cloning", "CloningFailed"}, m.VM.Reason) && g.whose != stranger:
+		case m.VM.Busy, slices.Contains([]string{"", machines.Cloning, machines.CloningFailed}, m.VM.Reason) && g.whose != stranger:
 			return ""
 		case g.whose == stranger:
 			return fmt.Sprintf("has lost its VM: VMID %d now belongs to another VM", m.VM.ID)
@@ -110,7 +110,7 @@ func (g guest) stopped() bool { return g.listed && g.Status == "stopped" }
 // started is true once the provider has started the VM.
 func started(m *machines.Machine) bool {
 	return m.VM.Done || m.VM.Provisioned ||
-		slices.Contains([]string{"WaitingForClusterAPIMachineAddresses", "WaitingForCloudInit", "WaitingForBootstrapReady"}, m.VM.Reason)
+		slices.Contains([]string{machines.WaitingForClusterAPIMachineAddresses, machines.WaitingForCloudInit, machines.WaitingForBootstrapReady}, m.VM.Reason)
 }
 
 // patient is a machine with what it suffers from.

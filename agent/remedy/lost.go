@@ -112,7 +112,7 @@ func (p *Patrol) nudge(ctx context.Context, c *machines.Cluster, r *round) error
 		_, wasAway := r.before[sight{m.UID, unreachable}]
 		_, isAway := p.seen[sight{m.UID, unreachable}]
 		last, err := time.Parse(time.RFC3339, m.VM.Nudged)
-		due := wasAway || !m.Staying() && m.VM.Reason == "DeletionFailed" && (err != nil || r.now.Sub(last) >= nudgeEvery)
+		due := wasAway || !m.Staying() && m.VM.Reason == machines.DeletionFailed && (err != nil || r.now.Sub(last) >= nudgeEvery)
 		if !due || isAway || !inDoubt(m) || m.VM.Paused || r.guests[m.VM.ID].Lock != "" || r.nudges >= nudgesPerRound {
 			continue
 		}

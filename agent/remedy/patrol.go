@@ -18,6 +18,7 @@ import (
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // Every is the time between two rounds. With the ailments' own patience it keeps recognition under two minutes.
@@ -61,9 +62,8 @@ type Patrol struct {
 	// holders is what is known of the VMs with the machines' VMIDs, by machine.
 	holders map[types.UID]holder
 	// posted are the sentences on the board.
-	posted map[post]string
-	// interrupt stops the work after the named step as a crash would; tests only.
-	interrupt func(step string) error
+	posted    map[post]string
+	interrupt steps.Hook // tests only
 }
 
 // sight is an ailment of a machine, or its mark.

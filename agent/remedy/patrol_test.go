@@ -16,6 +16,7 @@ import (
 	"kubehenge.dev/agent/machines/machinestest"
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
+	"kubehenge.dev/steps"
 )
 
 type machine = machinestest.Machine
@@ -421,14 +422,14 @@ func TestARecordFromTheFutureHoldsNothingUp(t *testing.T) {
 }
 
 func TestAPatrolKilledAfterAnyStepGoesOnWhereItWas(t *testing.T) {
-	for _, st := range steps {
-		t.Run(st.name, func(t *testing.T) {
+	for _, st := range replacing {
+		t.Run(st.Name, func(t *testing.T) {
 			w := newWorld(t)
 			w.Cluster(shop, func(c *clusterv1.Cluster) { c.Status.Initialization.ControlPlaneInitialized = nil })
 			w.put(machine{Name: "shop-cp-1", ControlPlane: true, VMID: 20001, Reason: "TaskFailed", Message: "qmclone: no space left"}, unlisted)
 			w.patrol.interrupt = func(step string) error {
-				if step == st.name {
-					return errInterrupt
+				if step == st.Name {
+					return steps.ErrInterrupted
 				}
 				return nil
 			}
@@ -440,7 +441,7 @@ func TestAPatrolKilledAfterAnyStepGoesOnWhereItWas(t *testing.T) {
 				w.clock.Step(Every)
 				err = w.patrol.Round(t.Context())
 			}
-			if !errors.Is(err, errInterrupt) {
+			if !errors.Is(err, steps.ErrInterrupted) {
 				t.Fatalf("it was not interrupted: %v", err)
 			}
 			w.start()

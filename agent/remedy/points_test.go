@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"kubehenge.dev/agent/machines/machinestest"
+	"kubehenge.dev/steps"
 )
 
 // TestThereIsAKillPointBetweenAnyTwoWrites fails for a write of a replacement that no step is for.
@@ -28,8 +29,8 @@ func TestThereIsAKillPointBetweenAnyTwoWrites(t *testing.T) {
 		t.Fatal("the machine is not replaced")
 	}
 	points.End()
-	if points.Most != 1 || writes != len(steps) {
-		t.Errorf("%d writes for %d steps, up to %d before %s without a kill point between them", writes, len(steps), points.Most, points.At)
+	if points.Most != 1 || writes != len(replacing) {
+		t.Errorf("%d writes for %d steps, up to %d before %s without a kill point between them", writes, len(replacing), points.Most, points.At)
 	}
 }
 
@@ -88,14 +89,14 @@ func (w *world) lives(n int, between func()) (killed bool) {
 	w.Client = interceptor.NewClient(alive, interceptor.Funcs{Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
 		writes++
 		if writes > n {
-			return errInterrupt
+			return steps.ErrInterrupted
 		}
-		return errors.Join(c.Patch(ctx, o, p, opts...), map[bool]error{true: errInterrupt}[writes == n])
+		return errors.Join(c.Patch(ctx, o, p, opts...), map[bool]error{true: steps.ErrInterrupted}[writes == n])
 	}})
 	w.start()
 	w.Client = alive
 	for range 20 {
-		if err := w.patrol.Round(w.t.Context()); errors.Is(err, errInterrupt) {
+		if err := w.patrol.Round(w.t.Context()); errors.Is(err, steps.ErrInterrupted) {
 			killed = true
 			w.start()
 		} else if err != nil {

@@ -2,7 +2,6 @@ package remedy
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -15,44 +14,34 @@ import (
 
 	"kubehenge.dev/agent/machines"
 	"kubehenge.dev/api/v1alpha1"
+	"kubehenge.dev/steps"
 )
 
 // step is one part of a replacement; it looks first whether it is done or due, so that the agent may be killed
 // between any two.
-type step struct {
-	name string
-	run  func(*Patrol, context.Context, *scene, *patient) error
-}
+type step = steps.Step[func(*Patrol, context.Context, *scene, *patient) error]
 
-// steps replace a patient.
+// These steps replace a patient.
 //
 // Cluster API 1.14.2: the mark is read by the MachineHealthCheck (core/reconcilers/machinehealthcheck,
 // needsRemediation) before anything else, so that it needs no time-out and works before the control plane has
 // answered. It then asks the owner: a MachineSet deletes the machine if its class's maxInFlight allows, the
 // KubeadmControlPlane (controlplane/kubeadm, remediation.go) if no other machine is being made or deleted and etcd
 // keeps its quorum; before its first machine has answered it deletes without those checks.
-var steps = []step{
-	{"spare", (*Patrol).spare},
-	{"count", (*Patrol).count},
-	{"mark", (*Patrol).mark},
-	{"delete", (*Patrol).deleteFirst},
+var replacing = []step{
+	{Name: "spare", Do: (*Patrol).spare},
+	{Name: "count", Do: (*Patrol).count},
+	{Name: "mark", Do: (*Patrol).mark},
+	{Name: "delete", Do: (*Patrol).deleteFirst},
 }
 
-// errInterrupt stops the work as a crash would.
-var errInterrupt = errors.New("interrupted")
-
 func (p *Patrol) treat(ctx context.Context, s *scene, who *patient) error {
-	for _, st := range steps {
-		if err := st.run(p, ctx, s, who); err != nil {
-			return fmt.Errorf("replace machine %s of %s (%s): %w", who.Name, s.Key, st.name, err)
+	return steps.Run(replacing, steps.Options{Interrupt: p.interrupt}, func(st step) error {
+		if err := st.Do(p, ctx, s, who); err != nil {
+			return fmt.Errorf("replace machine %s of %s (%s): %w", who.Name, s.Key, st.Name, err)
 		}
-		if p.interrupt != nil {
-			if err := p.interrupt(st.name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // count notes the replacement before it begins: killed in between, the next try waits longer than it had to. Machines that

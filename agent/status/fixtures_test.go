@@ -103,7 +103,7 @@ func vmIs(reason, message string) func(*clusterv1.Machine, *unstructured.Unstruc
 		}
 		vm.Object["status"] = map[string]any{"conditions": []any{
 			map[string]any{"type": "Ready", "status": status, "reason": "x"},
-			map[string]any{"type": vmProvisioned, "status": status, "reason": reason, "message": message, "lastTransitionTime": "2026-11-30T12:03:00Z"},
+			map[string]any{"type": "VirtualMachineProvisioned", "status": status, "reason": reason, "message": message, "lastTransitionTime": "2026-11-30T12:03:00Z"},
 		}}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	"kubehenge.dev/agent/machines"
 	"kubehenge.dev/api/v1alpha1"
 )
 
@@ -79,7 +80,7 @@ func newRoster(in *Input) *roster {
 		vm := vms[machine.Spec.InfrastructureRef.Name]
 		m := newMember(machine, vm, in.version(), in.Now)
 		m.refuse(in.why(machine.Spec.InfrastructureRef.Name))
-		if c := vmCondition(vm); c != nil && m.terminal && in.mended(c.Message) {
+		if c := machines.ReadCondition(vm); c != nil && m.terminal && in.mended(c.Message) {
 			m.waits, m.trouble, m.terminal = waitsForSuccessor, "", false
 		}
 		if m.pool != "" && m.waits == waitsForBootstrapData && !initialized(in) {
@@ -120,7 +121,8 @@ func newMember(machine *clusterv1.Machine, vm *unstructured.Unstructured, versio
 	if _, ok := machine.Labels[clusterv1.MachineControlPlaneLabel]; !ok {
 		m.pool = machine.Labels[clusterv1.ClusterTopologyMachineDeploymentNameLabel]
 	}
-	m.locate(machine, vm)
+	node := meta.FindStatusCondition(machine.Status.Conditions, clusterv1.MachineNodeReadyCondition)
+	m.locate(machine.CreationTimestamp.Time, machine.Status.NodeRef.IsDefined(), node, machines.ReadCondition(vm))
 	// A machine made a moment ago has no UpToDate condition yet; it is then as its version says.
 	upToDate := meta.FindStatusCondition(machine.Status.Conditions, clusterv1.MachineUpToDateCondition)
 	m.current = machine.Spec.Version == version && (upToDate == nil || upToDate.Status != metav1.ConditionFalse)
@@ -142,7 +144,7 @@ func (m *member) leave(machine *clusterv1.Machine, vm *unstructured.Unstructured
 	if c != nil && c.Reason == clusterv1.MachineDeletingDrainingNodeReason {
 		m.waits = "is being drained"
 	}
-	if c := vmCondition(vm); c != nil && c.Reason == "DeletionFailed" && (c.Message != "" || now.Sub(m.since) > usualDeletion) {
+	if c := machines.ReadCondition(vm); c != nil && c.Reason == machines.DeletionFailed && (c.Message != "" || now.Sub(m.since) > usualDeletion) {
 		m.waits, m.trouble = failed[c.Reason].waits, explainProvider(c.Message)
 	}
 }
@@ -154,7 +156,7 @@ func (m *member) refuse(told string, since time.Time) {
 	}
 	m.idle = m.stage >= stageStarted && !m.leaving
 	if m.leaving {
-		m.waits = failed["DeletionFailed"].waits
+		m.waits = failed[machines.DeletionFailed].waits
 	}
 	m.trouble = explainProvider(told)
 	if !since.IsZero() {

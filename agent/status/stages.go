@@ -3,10 +3,9 @@ package status
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"kubehenge.dev/agent/machines"
 )
 
 // stage is how far a machine is; later stages are greater.
@@ -20,10 +19,6 @@ const (
 	stageJoining
 	stageReady
 )
-
-// vmProvisioned is the condition whose reason is capmox's state machine
-// (cluster-api-provider-proxmox, api/v1alpha2/conditions_consts.go).
-const vmProvisioned = "VirtualMachineProvisioned"
 
 // waitsForBootstrapData is told as a wait for the control plane, where that is what the data waits for.
 const (
@@ -40,75 +35,47 @@ type progress struct {
 }
 
 var progressOf = map[string]progress{
-	"":                                     {stageAsked, "waits for its VM to be cloned"},
-	"WaitingForClusterInfrastructure":      {stageAsked, "waits for its network"},
-	"WaitingForClusterInfrastructureReady": {stageAsked, "waits for its network"},
-	"WaitingForBootstrapData":              {stageAsked, waitsForBootstrapData},
-	"Cloning":                              {stageCloning, "is being cloned"},
-	"WaitingForDiskReconciliation":         {stageCloned, "waits for its disk"},
-	"WaitingForStaticIPAllocation":         {stageCloned, "waits for its address"},
-	"WaitingForBootstrapDataReconciliation": {
+	"":                                       {stageAsked, "waits for its VM to be cloned"},
+	machines.WaitingForClusterInfrastructure: {stageAsked, "waits for its network"},
+	machines.WaitingForClusterInfrastructureReady: {stageAsked, "waits for its network"},
+	machines.WaitingForBootstrapData:              {stageAsked, waitsForBootstrapData},
+	machines.Cloning:                              {stageCloning, "is being cloned"},
+	machines.WaitingForDiskReconciliation:         {stageCloned, "waits for its disk"},
+	machines.WaitingForStaticIPAllocation:         {stageCloned, "waits for its address"},
+	machines.WaitingForBootstrapDataReconciliation: {
 		stageCloned, "waits for its boot medium"},
-	"WaitingForVMPowerUp":                  {stageCloned, "waits for its start"},
-	"WaitingForClusterAPIMachineAddresses": {stageStarted, "waits for its boot"},
-	"WaitingForCloudInit":                  {stageStarted, "waits for its boot"},
-	"WaitingForBootstrapReady":             {stageStarted, "waits for kubeadm to end"},
+	machines.WaitingForVMPowerUp:                  {stageCloned, "waits for its start"},
+	machines.WaitingForClusterAPIMachineAddresses: {stageStarted, "waits for its boot"},
+	machines.WaitingForCloudInit:                  {stageStarted, "waits for its boot"},
+	machines.WaitingForBootstrapReady:             {stageStarted, "waits for kubeadm to end"},
 }
 
 // failed are the reasons that say something went wrong, and how far the machine then is.
 var failed = map[string]progress{
-	"CloningFailed":     {stageAsked, "cannot be cloned"},
-	"TaskFailed":        {stageCloning, "had a task fail"},
-	"PoweringOnFailed":  {stageCloned, "cannot be started"},
-	"VMProvisionFailed": {stageCloned, "cannot be built"},
-	"DeletionFailed":    {stageCloned, "cannot be deleted"},
+	machines.CloningFailed:     {stageAsked, "cannot be cloned"},
+	machines.TaskFailed:        {stageCloning, "had a task fail"},
+	machines.PoweringOnFailed:  {stageCloned, "cannot be started"},
+	machines.VMProvisionFailed: {stageCloned, "cannot be built"},
+	machines.DeletionFailed:    {stageCloned, "cannot be deleted"},
 }
 
 // needsPerson is the reason after which capmox does nothing more; a machine health check replaces the machine.
-const needsPerson = "VMProvisionFailed"
-
-// vmCondition is the condition that says how far a VM is; nil when there is none yet.
-func vmCondition(vm *unstructured.Unstructured) *metav1.Condition {
-	if vm == nil {
-		return nil
-	}
-	list, _, _ := unstructured.NestedSlice(vm.Object, "status", "conditions")
-	for _, item := range list {
-		m, ok := item.(map[string]any)
-		if !ok || m["type"] != vmProvisioned {
-			continue
-		}
-		c := &metav1.Condition{Type: vmProvisioned}
-		status, _ := m["status"].(string)
-		c.Status = metav1.ConditionStatus(status)
-		c.Reason, _ = m["reason"].(string)
-		c.Message, _ = m["message"].(string)
-		at, _ := m["lastTransitionTime"].(string)
-		if t, err := time.Parse(time.RFC3339, at); err == nil {
-			c.LastTransitionTime = metav1.NewTime(t)
-		}
-		return c
-	}
-	return nil
-}
+const needsPerson = machines.VMProvisionFailed
 
 // locate says how far a machine is, what it waits for and since when.
-func (m *member) locate(machine *clusterv1.Machine, vm *unstructured.Unstructured) {
-	m.since = machine.CreationTimestamp.Time
-	if c := meta.FindStatusCondition(machine.Status.Conditions, clusterv1.MachineNodeReadyCondition); c != nil && machine.Status.NodeRef.IsDefined() {
-		m.stage, m.waits, m.since = stageJoining, "waits for its node to be ready", c.LastTransitionTime.Time
-		if c.Status == metav1.ConditionTrue {
+func (m *member) locate(created time.Time, joined bool, node, vm *metav1.Condition) {
+	m.since = created
+	switch {
+	case joined && node != nil:
+		m.stage, m.waits, m.since = stageJoining, "waits for its node to be ready", node.LastTransitionTime.Time
+		if node.Status == metav1.ConditionTrue {
 			m.stage, m.waits = stageReady, ""
 		}
-		return
+	case vm == nil:
+		m.locateVM(&metav1.Condition{})
+	default:
+		m.locateVM(vm)
 	}
-	c := vmCondition(vm)
-	if c == nil {
-		p := progressOf[""]
-		m.stage, m.waits = p.stage, p.waits
-		return
-	}
-	m.locateVM(c)
 }
 
 // locateVM places a machine without a node by its VM's condition.

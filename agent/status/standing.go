@@ -27,18 +27,7 @@ var stageNames = map[stage]string{
 // Stand says how far a machine is that nobody has asked to go: by the condition NodeReady of its node once one has joined, before that by the provider's
 // condition of its VM. Either may be nil.
 func Stand(created time.Time, joined bool, node, vm *metav1.Condition) Standing {
-	m := &member{since: created}
-	switch {
-	case joined && node != nil:
-		m.stage, m.waits, m.since = stageJoining, "waits for its node to be ready", node.LastTransitionTime.Time
-		if node.Status == metav1.ConditionTrue {
-			m.stage, m.waits = stageReady, ""
-		}
-	case vm == nil:
-		p := progressOf[""]
-		m.stage, m.waits = p.stage, p.waits
-	default:
-		m.locateVM(vm)
-	}
+	m := &member{}
+	m.locate(created, joined, node, vm)
 	return Standing{Stage: stageNames[m.stage], Waits: m.waits, Since: m.since, Trouble: m.trouble, Terminal: m.terminal}
 }

@@ -11,12 +11,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/clock"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"kubehenge.dev/agent/apply"
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/render"
 )
@@ -117,16 +118,12 @@ func (c *classKeeper) restoreOne(ctx context.Context, class *render.Class) error
 
 // keepClasses restores classes until the context ends.
 func (r *Reconciler) keepClasses(ctx context.Context) error {
-	wait.JitterUntilWithContext(ctx, func(ctx context.Context) {
-		desired := r.Store.Get()
-		if desired == nil {
-			return
+	return periodic.Loop{Name: "classes", Clock: clock.RealClock{}, Pause: periodic.Every(restoreClasses), Round: func(ctx context.Context) error {
+		if desired := r.Store.Get(); desired != nil {
+			return r.classes.restore(ctx, desired.Classes)
 		}
-		if err := r.classes.restore(ctx, desired.Classes); err != nil {
-			log.FromContext(ctx).Error(err, "Cannot put classes back; trying again later")
-		}
-	}, restoreClasses, 0.1, true)
-	return nil
+		return nil
+	}}.Start(ctx)
 }
 
 // classKinds are the kinds that classes are made of, the ClusterClass first: Cluster API refuses to delete one in use.

@@ -116,7 +116,7 @@ func TestACornerIsKeptWhileItsOverlayIsBrokenOrGone(t *testing.T) {
 }
 
 func TestTheCornerHasItsPlaceAmongThePhases(t *testing.T) {
-	at := func(name string) int { return slices.IndexFunc(phases, func(p phase) bool { return p.name == name }) }
+	at := func(name string) int { return slices.IndexFunc(phases, func(p phase) bool { return p.Name == name }) }
 	if at("pool") > at("allocation") || at("corner") < at("cluster") || at("corner") < at("extras") || at("corner") > at("release") {
 		t.Error("the phases are out of order")
 	}

@@ -1,9 +1,11 @@
 package sync
 
 import (
+	"errors"
 	"testing"
 
 	"kubehenge.dev/api/v1alpha1"
+	"kubehenge.dev/steps"
 )
 
 // scenario is a way through a cluster's life, from a push on.
@@ -66,8 +68,8 @@ var scenarios = map[string]scenario{
 func TestTheAgentMayBeKilledAfterAnyPhase(t *testing.T) {
 	for name, s := range scenarios {
 		for _, p := range phases {
-			for _, round := range rounds[p.name] {
-				t.Run(name+" killed after "+p.name+" "+ordinal[round], func(t *testing.T) {
+			for _, round := range rounds[p.Name] {
+				t.Run(name+" killed after "+p.Name+" "+ordinal[round], func(t *testing.T) {
 					t.Parallel()
 					w := newWorld(t)
 					s.prepare(w)
@@ -75,7 +77,7 @@ func TestTheAgentMayBeKilledAfterAnyPhase(t *testing.T) {
 					w.settle()
 					s.push(w)
 					w.push()
-					w.killAfter(p.name, round)
+					w.killAfter(p.Name, round)
 					w.restart()
 					s.check(t, w)
 				})
@@ -92,8 +94,8 @@ var rounds = map[string][]int{
 
 func TestEachPhaseHasItsCrash(t *testing.T) {
 	for _, p := range phases {
-		if len(rounds[p.name]) == 0 {
-			t.Errorf("no test kills the agent after the phase %s", p.name)
+		if len(rounds[p.Name]) == 0 {
+			t.Errorf("no test kills the agent after the phase %s", p.Name)
 		}
 	}
 }
@@ -107,13 +109,13 @@ func (w *world) killAfter(phase string, times int) {
 	w.reconciler.interrupt = func(name string) error {
 		if name == phase {
 			if left--; left == 0 {
-				return errInterrupt
+				return steps.ErrInterrupted
 			}
 		}
 		return nil
 	}
 	for range 6 {
-		if err := w.once(); isInterrupt(err) {
+		if err := w.once(); errors.Is(err, steps.ErrInterrupted) {
 			return
 		} else if err != nil {
 			w.t.Fatal(err)

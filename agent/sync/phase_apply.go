@@ -270,9 +270,5 @@ func (r *Reconciler) event(s *scope, kind, reason, action, note string) {
 	if r.Events == nil || s.claim == nil {
 		return
 	}
-	const most = 1000 // the API's limit is 1,024 bytes
-	if len(note) > most {
-		note = strings.ToValidUTF8(note[:most], "")
-	}
 	r.Events.Eventf(s.claim, nil, kind, reason, action, "%s", note)
 }

@@ -2,42 +2,39 @@ package sync
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
+	"kubehenge.dev/steps"
 )
 
 // phase is one named step of the work on a claim. It returns nil when the next may go on, also where it has
 // nothing to do; each may be repeated, and the agent may be killed after any of them.
-type phase struct {
-	name string
+type phase = steps.Step[task]
+
+// task is the work of a phase, and the step that a status names when it fails.
+type task struct {
 	step status.Step
 	run  func(*Reconciler, context.Context, *scope) error
 }
 
 // phases is the whole work on a claim, in order.
 var phases = []phase{
-	{"decide", status.StepApply, (*Reconciler).decide},
-	{"claim", status.StepApply, (*Reconciler).applyClaim},
-	{"class", status.StepClass, (*Reconciler).applyClass},
-	{"pool", status.StepCorner, (*Reconciler).restorePool},
-	{"allocation", status.StepAllocation, (*Reconciler).allocate},
-	{"inventory", status.StepApply, (*Reconciler).recordInventory},
-	{"cluster", status.StepApply, (*Reconciler).applyCluster},
-	{"extras", status.StepApply, (*Reconciler).applyExtras},
-	{"prune", status.StepPrune, (*Reconciler).prune},
-	{"corner", status.StepCorner, (*Reconciler).ensureCorner},
-	{"delete", status.StepDelete, (*Reconciler).deleteCluster},
-	{"release", status.StepRelease, (*Reconciler).release},
-	{"clear", status.StepDelete, (*Reconciler).clear},
+	{Name: "decide", Do: task{status.StepApply, (*Reconciler).decide}},
+	{Name: "claim", Do: task{status.StepApply, (*Reconciler).applyClaim}},
+	{Name: "class", Do: task{status.StepClass, (*Reconciler).applyClass}},
+	{Name: "pool", Do: task{status.StepCorner, (*Reconciler).restorePool}},
+	{Name: "allocation", Do: task{status.StepAllocation, (*Reconciler).allocate}},
+	{Name: "inventory", Do: task{status.StepApply, (*Reconciler).recordInventory}},
+	{Name: "cluster", Do: task{status.StepApply, (*Reconciler).applyCluster}},
+	{Name: "extras", Do: task{status.StepApply, (*Reconciler).applyExtras}},
+	{Name: "prune", Do: task{status.StepPrune, (*Reconciler).prune}},
+	{Name: "corner", Do: task{status.StepCorner, (*Reconciler).ensureCorner}},
+	{Name: "delete", Do: task{status.StepDelete, (*Reconciler).deleteCluster}},
+	{Name: "release", Do: task{status.StepRelease, (*Reconciler).release}},
+	{Name: "clear", Do: task{status.StepDelete, (*Reconciler).clear}},
 }
-
-// errInterrupt stops the work as a crash would.
-var errInterrupt = errors.New("interrupted")
-
-func isInterrupt(err error) bool { return errors.Is(err, errInterrupt) }
 
 // decide sets life, git and revision: what is to be done about the cluster as a whole.
 func (r *Reconciler) decide(_ context.Context, s *scope) error {
@@ -111,8 +108,8 @@ func (r *Reconciler) applyClass(ctx context.Context, s *scope) error {
 	if class == nil {
 		return fmt.Errorf("class %s of claim %s is not in the rendering", s.wanted.Claim.Spec.Class, s.key)
 	}
-	if r.Providers != nil {
-		if err := r.Providers.Ensure(ctx, class); err != nil {
+	for _, ready := range r.Prerequisites {
+		if err := ready(ctx, class); err != nil {
 			return err
 		}
 	}

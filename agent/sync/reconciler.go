@@ -2,6 +2,7 @@ package sync
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/render"
+	"kubehenge.dev/steps"
 )
 
 // Allocator reserves addresses and VMIDs; *allocation.Allocator is one.
@@ -31,12 +33,9 @@ type Allocator interface {
 	Release(ctx context.Context, fleet *v1alpha1.Fleet, namespace, name string) error
 }
 
-// Providers are the parts of Cluster API that a class's objects need to be accepted and worked on.
-type Providers interface {
-	// Ensure returns nil once they serve, and until then a *status.Told that says what is waited for. It is asked
-	// before each apply, so it answers from memory mostly.
-	Ensure(ctx context.Context, class *render.Class) error
-}
+// Prerequisite is nil once something is ready that a class's objects need, such as their providers. Until then its error
+// says what is waited for.
+type Prerequisite func(context.Context, *render.Class) error
 
 // Changes say which changes of live clusters can be carried out now; *capmox.Watch is one.
 type Changes interface {
@@ -64,8 +63,8 @@ type Reconciler struct {
 	Allocator Allocator
 	// Corners look after clusters' corners of Proxmox VE; nil looks after none.
 	Corners Corners
-	// Providers make ready what takes a class's objects in; nil leaves that to others.
-	Providers Providers
+	// Prerequisites are asked in order before a class is applied.
+	Prerequisites []Prerequisite
 	// Changes hold back changes that the provider would refuse; nil holds back none.
 	Changes Changes
 	// Events tells people at the object what was done.
@@ -82,11 +81,10 @@ type Reconciler struct {
 	// so that its changes are watched. Nil follows none.
 	Follow func(ctx context.Context, object client.Object) error
 
-	applier *apply.Applier
-	classes classKeeper
-	known   memory
-	// interrupt stops the work after the named phase as a crash would; tests only.
-	interrupt func(phase string) error
+	applier   *apply.Applier
+	classes   classKeeper
+	known     memory
+	interrupt steps.Hook // tests only
 }
 
 // memory is what one process knows beyond the live objects; losing it costs calls and nothing else.
@@ -128,7 +126,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	logger := log.FromContext(ctx).WithValues("cluster", s.key.String(), "commit", s.commit())
 	ctx = logr.NewContext(ctx, logger)
 	failure := r.run(ctx, s)
-	if isInterrupt(failure) || s.stop != nil && s.stop.Quiet {
+	if errors.Is(failure, steps.ErrInterrupted) || s.stop != nil && s.stop.Quiet {
 		return reconcile.Result{}, failure
 	}
 	if err := r.report(ctx, s); err != nil {
@@ -139,23 +137,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 // run runs the phases in order until one has to stop; what stopped it is kept for the report.
 func (r *Reconciler) run(ctx context.Context, s *scope) error {
-	for _, p := range phases {
-		err := p.run(r, ctx, s)
-		if err == nil && r.interrupt != nil {
-			err = r.interrupt(p.name)
+	err := steps.Run(phases, steps.Options{Interrupt: r.interrupt}, func(p phase) error {
+		err := p.Do.run(r, ctx, s)
+		if err != nil {
+			s.stop = status.Explain(p.Do.step, err)
+			r.tellRefusal(s)
 		}
-		if err == nil {
-			continue
-		}
-		if isInterrupt(err) {
-			return err
-		}
-		s.stop = status.Explain(p.step, err)
-		r.tellRefusal(s)
 		return err
+	})
+	if err == nil {
+		r.forgetRefusal(s.key)
 	}
-	r.forgetRefusal(s.key)
-	return nil
+	return err
 }
 
 // rest says when the claim is looked at again. Waits keep no worker busy.

@@ -36,7 +36,7 @@ func TestKilledAfterAnyStepOfARelease(t *testing.T) {
 		t.Fatalf("%d steps, want %d", steps, want)
 	}
 	for n := range steps {
-		t.Run(fmt.Sprintf("%d %s", n, eraseSteps[n%len(eraseSteps)].name), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%d %s", n, eraseSteps[n%len(eraseSteps)].Name), func(t *testing.T) {
 			w := setUp()
 			killed := w.releaser()
 			killed.after = killAt(n)

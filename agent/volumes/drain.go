@@ -10,6 +10,7 @@ import (
 
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // Agent is Proxmox VE as the agent's own token sees it. *proxmox.Client is one.
@@ -37,17 +38,16 @@ type drain struct {
 	survey   Survey
 }
 
+type drainStep = steps.Step[func(*drain, context.Context) error]
+
 // drainSteps delete all volumes of a cluster. Each looks before it acts.
-var drainSteps = []struct {
-	name string
-	do   func(*drain, context.Context) error
-}{
-	{"find the owner VM", (*drain).find},
-	{"see that nothing is hidden", (*drain).seeAll},
-	{"take everything off the owner VM", (*drain).strip},
-	{"look for volumes", (*drain).look},
-	{"delete them", (*drain).deleteAll},
-	{"see that nothing else may have more", (*drain).seeUnseen},
+var drainSteps = []drainStep{
+	{Name: "find the owner VM", Do: (*drain).find},
+	{Name: "see that nothing is hidden", Do: (*drain).seeAll},
+	{Name: "take everything off the owner VM", Do: (*drain).strip},
+	{Name: "look for volumes", Do: (*drain).look},
+	{Name: "delete them", Do: (*drain).deleteAll},
+	{Name: "see that nothing else may have more", Do: (*drain).seeUnseen},
 }
 
 // Drain deletes all volumes of a cluster whose other VMs are gone, so that removing its owner VM leaves nothing behind:
@@ -76,16 +76,9 @@ func (d *Drainer) drain(ctx context.Context, c Cluster) error {
 	}
 	defer unlock()
 	work := &drain{eraser: eraser{cluster: c, agent: d.Agent, as: d.Agent, after: d.after}, accounts: d.Agent.Accounts()}
-	for _, step := range drainSteps {
-		if err := step.do(work, ctx); err != nil {
-			return fmt.Errorf("delete the volumes of cluster %s: %s: %w", c.NamespacedName, step.name, err)
-		}
-		if d.after == nil {
-			continue
-		}
-		if err := d.after(step.name); err != nil {
-			return err
-		}
+	err = steps.Run(drainSteps, steps.Options{Interrupt: d.after}, func(s drainStep) error { return s.Wrap(s.Do(work, ctx)) })
+	if err != nil {
+		return fmt.Errorf("delete the volumes of cluster %s: %w", c.NamespacedName, err)
 	}
 	return nil
 }

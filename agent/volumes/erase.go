@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // eraser deletes volumes of one cluster through its owner VM. It serves one piece of work and is not safe for
@@ -28,25 +29,18 @@ type eraser struct {
 	bare bool
 }
 
+type eraseStep = steps.Step[func(*eraser, context.Context, Volume) error]
+
 // eraseSteps delete one volume. Each looks before it acts, so that whoever begins again after any of them goes on.
-var eraseSteps = []struct {
-	name string
-	do   func(*eraser, context.Context, Volume) error
-}{
-	{"see that no VM has the volume", (*eraser).seeDetached},
-	{"have the owner VM on a node that reaches it", (*eraser).reach},
-	{"make it an unused disk of the owner VM", (*eraser).adopt},
-	{"take the owner VM's protection off", func(e *eraser, ctx context.Context, _ Volume) error { return e.unprotect(ctx) }},
-	{"delete the unused disk", (*eraser).free},
-	{"protect the owner VM again", func(e *eraser, ctx context.Context, _ Volume) error { return e.protect(ctx) }},
-	{"see that it is gone", (*eraser).seeGone},
+var eraseSteps = []eraseStep{
+	{Name: "see that no VM has the volume", Do: (*eraser).seeDetached},
+	{Name: "have the owner VM on a node that reaches it", Do: (*eraser).reach},
+	{Name: "make it an unused disk of the owner VM", Do: (*eraser).adopt},
+	{Name: "take the owner VM's protection off", Do: func(e *eraser, ctx context.Context, _ Volume) error { return e.unprotect(ctx) }},
+	{Name: "delete the unused disk", Do: (*eraser).free},
+	{Name: "protect the owner VM again", Do: func(e *eraser, ctx context.Context, _ Volume) error { return e.protect(ctx) }},
+	{Name: "see that it is gone", Do: (*eraser).seeGone},
 }
-
-// interrupted is an error of after.
-type interrupted struct{ error }
-
-// Unwrap is that error.
-func (i interrupted) Unwrap() error { return i.error }
 
 // erase deletes volumes, those first that need no move. What cannot be deleted does not hold up the others.
 func (e *eraser) erase(ctx context.Context, volumes []Volume) error {
@@ -61,7 +55,7 @@ func (e *eraser) erase(ctx context.Context, volumes []Volume) error {
 	var errs []error
 	for _, v := range volumes {
 		err := e.one(ctx, v)
-		if stop := (interrupted{}); errors.As(err, &stop) || ctx.Err() != nil {
+		if errors.Is(err, steps.ErrInterrupted) || ctx.Err() != nil {
 			return err
 		}
 		errs = append(errs, err)
@@ -81,16 +75,14 @@ func (e *eraser) one(ctx context.Context, v Volume) error {
 	if v.VMID != e.cluster.OwnerVMID {
 		return fmt.Errorf("volume %s belongs to VM %d and not to VM %d; it is left alone", v.ID, v.VMID, e.cluster.OwnerVMID)
 	}
-	for _, step := range eraseSteps {
-		if err := step.do(e, ctx, v); err != nil {
-			return e.protectAfter(ctx, fmt.Errorf("delete volume %s: %s: %w", v.ID, step.name, err))
+	err := steps.Run(eraseSteps, steps.Options{Interrupt: e.after}, func(s eraseStep) error {
+		if err := s.Do(e, ctx, v); err != nil {
+			return e.protectAfter(ctx, fmt.Errorf("delete volume %s: %w", v.ID, s.Wrap(err)))
 		}
-		if e.after == nil {
-			continue
-		}
-		if err := e.after(step.name); err != nil {
-			return interrupted{err}
-		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	log.FromContext(ctx).Info("Deleted a volume", "volume", v.ID, "node", v.Node, "owner", v.VMID)
 	return nil

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"kubehenge.dev/agent/periodic"
 	"kubehenge.dev/agent/status"
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
@@ -76,18 +77,7 @@ type Releaser struct {
 
 // Start works in rounds until the context ends.
 func (r *Releaser) Start(ctx context.Context) error {
-	ticker := r.Clock.NewTicker(cmp.Or(r.Every, DefaultEvery))
-	defer ticker.Stop()
-	for {
-		if err := r.Round(ctx); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "Cannot look for volumes to delete; trying again")
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C():
-		}
-	}
+	return periodic.Loop{Name: "volumes", Clock: r.Clock, Round: r.Round, Pause: periodic.Every(cmp.Or(r.Every, DefaultEvery))}.Start(ctx)
 }
 
 // Round visits each cluster that has volumes and is to stay.

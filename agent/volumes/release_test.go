@@ -130,7 +130,7 @@ func TestAVolumeThatAVMGotDuringAMoveIsKept(t *testing.T) {
 	w.free(shop, "pvc-a")
 	r := w.releaser()
 	r.after = func(step string) error {
-		if step == eraseSteps[0].name && w.config(1001)["scsi1"] == "" {
+		if step == eraseSteps[0].Name && w.config(1001)["scsi1"] == "" {
 			w.attach(shop, 1001, "scsi1", "zfs:vm-1099-pvc-a")
 		}
 		return nil

@@ -12,6 +12,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"kubehenge.dev/agent/machines"
 	"kubehenge.dev/api/v1alpha1"
 )
 
@@ -49,63 +50,10 @@ func trimMachine(m *clusterv1.Machine) *Machine {
 	return out
 }
 
-// vmProvisioned is the condition whose reason is capmox's state machine (api/v1alpha2/conditions_consts.go).
-const vmProvisioned = "VirtualMachineProvisioned"
-
 func trimVM(u *unstructured.Unstructured) *VM {
-	vm := &VM{Cluster: clusterOf(u)}
-	field := func(path ...string) int {
-		value, _, _ := unstructured.NestedFieldNoCopy(u.Object, append([]string{"spec"}, path...)...)
-		return number(value)
-	}
-	vm.ID = field("virtualMachineID")
-	vm.CPU = int64(field("numCores") * max(1, field("numSockets")))
-	vm.MemoryBytes, vm.DiskBytes = int64(field("memoryMiB"))<<20, int64(field("disks", "bootVolume", "sizeGb"))<<30
-	vm.Node, _, _ = unstructured.NestedString(u.Object, "status", "proxmoxNode")
-	for _, a := range maps(u, "status", "addresses") {
-		if address, _ := a["address"].(string); vm.Address == "" && a["type"] == "InternalIP" {
-			vm.Address = address
-		}
-	}
-	for _, c := range maps(u, "status", "conditions") {
-		if c["type"] == vmProvisioned {
-			vm.Provisioned = condition(c)
-		}
-	}
-	return vm
-}
-
-// maps are the maps of a list of an object.
-func maps(u *unstructured.Unstructured, path ...string) []map[string]any {
-	value, _, _ := unstructured.NestedFieldNoCopy(u.Object, path...)
-	list, _ := value.([]any)
-	all := make([]map[string]any, 0, len(list))
-	for _, item := range list {
-		if m, ok := item.(map[string]any); ok {
-			all = append(all, m)
-		}
-	}
-	return all
-}
-
-func condition(fields map[string]any) *metav1.Condition {
-	text := func(name string) string { s, _ := fields[name].(string); return s }
-	c := &metav1.Condition{Type: vmProvisioned, Status: metav1.ConditionStatus(text("status")), Reason: text("reason"), Message: text("message")}
-	if at, err := time.Parse(time.RFC3339, text("lastTransitionTime")); err == nil {
-		c.LastTransitionTime = metav1.NewTime(at)
-	}
-	return c
-}
-
-// number reads a whole number, which JSON decoders make an int64 or a float64.
-func number(value any) int {
-	switch n := value.(type) {
-	case int64:
-		return int(n)
-	case float64:
-		return int(n)
-	}
-	return 0
+	vm := machines.ReadVM(u)
+	return &VM{Cluster: clusterOf(u), ID: vm.ID, Node: vm.Node, Address: vm.Address, CPU: vm.CPU, MemoryBytes: vm.MemoryBytes, DiskBytes: vm.DiskBytes,
+		Provisioned: machines.ReadCondition(u)}
 }
 
 // shownKinds are the kinds whose events are shown.

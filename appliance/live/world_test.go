@@ -180,7 +180,7 @@ func vm(cluster, name string, id int64) *unstructured.Unstructured {
 		"status": map[string]any{
 			"proxmoxNode": "pve2",
 			"addresses":   []any{map[string]any{"type": "Hostname", "address": name}, map[string]any{"type": "InternalIP", "address": "10.0.40.51"}},
-			"conditions":  []any{map[string]any{"type": vmProvisioned, "status": "False", "reason": "Cloning", "lastTransitionTime": "2026-11-30T12:03:00Z"}},
+			"conditions":  []any{map[string]any{"type": "VirtualMachineProvisioned", "status": "False", "reason": "Cloning", "lastTransitionTime": "2026-11-30T12:03:00Z"}},
 		},
 	}}
 	u.SetGroupVersionKind(machines.Kind)

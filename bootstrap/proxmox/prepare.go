@@ -7,6 +7,7 @@ import (
 
 	"kubehenge.dev/api/v1alpha1"
 	pve "kubehenge.dev/proxmox"
+	"kubehenge.dev/steps"
 )
 
 // Plan says what Prepare is to do.
@@ -61,12 +62,7 @@ func (p *preparation) run(ctx context.Context) error {
 	if err := p.allowed(ctx); err != nil {
 		return err
 	}
-	for _, s := range steps {
-		if err := p.step(ctx, s); err != nil {
-			return fmt.Errorf("%s: %w", s.name, err)
-		}
-	}
-	return nil
+	return steps.Run(preparing, steps.Options{}, func(s step) error { return s.Wrap(p.step(ctx, s)) })
 }
 
 // allowed refuses, before anything is changed, who does not see what is compared, or may not make a change that is due. A
@@ -94,10 +90,10 @@ func (p *preparation) lacking(ctx context.Context, now *state) ([]need, error) {
 		return nil, err
 	}
 	var needs []need
-	for _, s := range steps {
-		changes, err := s.plan(p, now)
+	for _, s := range preparing {
+		changes, err := s.Do(p, now)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", s.name, err)
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 		for _, c := range changes {
 			needs = append(needs, c.needs...)
@@ -114,7 +110,7 @@ func (p *preparation) step(ctx context.Context, s step) error {
 	if err := mayPrepare(now); err != nil {
 		return err
 	}
-	changes, err := s.plan(p, now)
+	changes, err := s.Do(p, now)
 	if err != nil {
 		return err
 	}
@@ -123,12 +119,12 @@ func (p *preparation) step(ctx context.Context, s step) error {
 			if err := c.do(ctx); err != nil {
 				return err
 			}
-			if err := p.passed(s.name); err != nil {
+			if err := p.passed(s.Name); err != nil {
 				return err
 			}
 		}
 		if p.Tell != nil {
-			p.Tell(Done{Step: s.name, What: c.what, Kept: c.do == nil})
+			p.Tell(Done{Step: s.Name, What: c.what, Kept: c.do == nil})
 		}
 	}
 	return nil

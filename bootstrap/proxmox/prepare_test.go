@@ -106,8 +106,8 @@ var errKilled = errors.New("killed")
 // the making of tokens, and runs again. The points come from the lists of steps themselves.
 func TestPrepareMayBeKilledAtAnyMoment(t *testing.T) {
 	points := []string{unwritten}
-	for _, s := range steps {
-		points = append(points, s.name)
+	for _, s := range preparing {
+		points = append(points, s.Name)
 	}
 	for _, part := range tokenParts {
 		points = append(points, part.name)

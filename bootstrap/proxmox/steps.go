@@ -7,6 +7,7 @@ import (
 
 	pve "kubehenge.dev/proxmox"
 	"kubehenge.dev/proxmox/access"
+	"kubehenge.dev/steps"
 )
 
 // change is one thing that prepare does, and what it takes; without do it only tells what is left as it is.
@@ -18,21 +19,18 @@ type change struct {
 
 // step is one named part of prepare: what it lacks in a state. Each is planned from a state that was read after the step
 // before it, so that it may be repeated, and killed, at any moment.
-type step struct {
-	name string
-	plan func(*preparation, *state) ([]change, error)
-}
+type step = steps.Step[func(*preparation, *state) ([]change, error)]
 
-// steps are prepare, in order. A role is there before it is given, a token after all that it will be allowed is known
+// These steps are prepare, in order. A role is there before it is given, a token after all that it will be allowed is known
 // to be possible, and its rights come last, so that no token is ever worth more than it should be.
-var steps = []step{
-	{"roles", (*preparation).planRoles},
-	{"group of the clusters", (*preparation).planGroup},
-	{"pools", (*preparation).planPools},
-	{"storages of the workload pool", (*preparation).planStorages},
-	{"users", (*preparation).planUsers},
-	{"tokens", (*preparation).planTokens},
-	{"rights", (*preparation).planRights},
+var preparing = []step{
+	{Name: "roles", Do: (*preparation).planRoles},
+	{Name: "group of the clusters", Do: (*preparation).planGroup},
+	{Name: "pools", Do: (*preparation).planPools},
+	{Name: "storages of the workload pool", Do: (*preparation).planStorages},
+	{Name: "users", Do: (*preparation).planUsers},
+	{Name: "tokens", Do: (*preparation).planTokens},
+	{Name: "rights", Do: (*preparation).planRights},
 }
 
 func (p *preparation) planRoles(s *state) ([]change, error) {

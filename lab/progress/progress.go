@@ -7,6 +7,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"kubehenge.dev/steps"
 )
 
 // Log writes progress lines. It may be used by several goroutines at once; the zero value and nil write nothing.
@@ -29,21 +31,15 @@ func (l *Log) Printf(format string, args ...any) {
 	fmt.Fprintf(l.out, "%6.1fs  %s\n", time.Since(l.start).Seconds(), fmt.Sprintf(format, args...))
 }
 
-// Step is one step of a sequence.
-type Step struct {
-	// Name says what is being done, such as "start etcd".
-	Name string
-	Do   func(ctx context.Context) error
-}
+// Step is one step of a sequence. Its name says what is being done, such as "start etcd".
+type Step = steps.Step[func(context.Context) error]
 
 // Run does steps in order, one line each, and stops at the first error, which says which step it was.
-func (l *Log) Run(ctx context.Context, steps []Step) error {
-	for _, step := range steps {
-		started := time.Now()
-		if err := step.Do(ctx); err != nil {
-			return fmt.Errorf("%s: %w", step.Name, err)
-		}
-		l.Printf("%s (%.1f s)", step.Name, time.Since(started).Seconds())
+func (l *Log) Run(ctx context.Context, list []Step) error {
+	started := time.Now()
+	ended := func(p steps.Progress) {
+		l.Printf("%s (%.1f s)", p.Name, time.Since(started).Seconds())
+		started = time.Now()
 	}
-	return nil
+	return steps.Run(list, steps.Options{Progress: ended}, func(s Step) error { return s.Wrap(s.Do(ctx)) })
 }
