@@ -32,12 +32,12 @@ func TestAMachineIsReadWithItsVM(t *testing.T) {
 	w.Cluster(shop, nil)
 	made := time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 	w.Put(machinestest.Machine{Cluster: shop, Name: "cp-1", ControlPlane: true, Created: made, Joined: true, VMID: 20001, ProviderID: "proxmox://u", Node: "pve1", Reason: "Cloning",
-		Message: "m", Provisioned: true, Addressed: true, Address: "10.0.40.50", Busy: true, Owner: "waits", Deleting: clusterv1.MachineDeletingWaitingForPreTerminateHookReason,
+		Message: "m", Provisioned: true, Addressed: true, Busy: true, Owner: "waits", Deleting: clusterv1.MachineDeletingWaitingForPreTerminateHookReason,
 		Annotations: map[string]string{v1alpha1.HAHookAnnotation: "in-ha", clusterv1.RemediateMachineAnnotation: "", clusterv1.PausedAnnotation: "",
 			clusterv1.MachineSkipRemediationAnnotation: ""}})
 	want := &machines.Machine{Namespace: "team-a", Name: "cp-1", Cluster: "shop", UID: "machine-cp-1", ControlPlane: true, Created: made, Held: true, Joined: true, Ready: true,
 		Hooked: true, Hook: "in-ha", Marked: true, Exempt: true, Paused: true, Owner: "waits",
-		VM: machines.VM{Name: "cp-1", UID: "vm-cp-1", ID: 20001, ProviderID: "proxmox://u", Pool: "kubehenge/team-a.shop", Node: "pve1", Provisioned: true, Addressed: true, Busy: true, Reason: "Cloning", Message: "m"}}
+		VM: machines.VM{Name: "cp-1", UID: "vm-cp-1", ID: 20001, ProviderID: "proxmox://u", Pool: "kubehenge/team-a.shop", Node: "pve1", Provisioned: true, Addressed: true, Address: "10.0.40.50", Busy: true, Reason: "Cloning", Message: "m"}}
 	got := list(t, w)[shop].Machines[0]
 	got.Created = got.Created.UTC()
 	if d := cmp.Diff(want, got); d != "" {
