@@ -229,10 +229,10 @@ func (m machines) onNode(ctx context.Context, vmid int, call func(base string) e
 	return moved.Node, call(moved.base())
 }
 
-// orGone makes NotFound of a refusal whose VM is no longer listed. A deleted VM leaves its pool, so a token with
+// orGone makes NotFound of a refused read whose VM is no longer listed. A deleted VM leaves its pool, so a token with
 // privileges on the pool alone gets 403 for it.
 func (m machines) orGone(ctx context.Context, vmid int, err error) error {
-	if !Is(err, Forbidden) {
+	if e, is := errors.AsType[*Error](err); !is || e.Kind != Forbidden || e.Method != http.MethodGet {
 		return err
 	}
 	if _, gone := m.Find(ctx, vmid); Is(gone, NotFound) {
