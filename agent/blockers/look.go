@@ -130,7 +130,7 @@ func (r *round) quorum(ctx context.Context, _ *stuckVM) (string, error) {
 
 func (r *round) lock(_ context.Context, vm *stuckVM) (string, error) {
 	lock := vm.config["lock"]
-	if lock == "" || vm.Staying() && (lock == "clone" || lock == "create") {
+	if lock == "" || lock == "destroyed" || (vm.Staying() || vm.VM.Busy) && (lock == "clone" || lock == "create") {
 		return "", nil
 	}
 	return fmt.Sprintf("VM %d is locked (%s)", vm.row.VMID, lock), nil
@@ -170,7 +170,7 @@ func (r *round) replication(ctx context.Context, vm *stuckVM) (string, error) {
 }
 
 // over matches what a task may have failed for and the VM itself shows: it does not any more.
-var over = regexp.MustCompile(`is locked|protection mode|can't lock file`)
+var over = regexp.MustCompile(`is locked|protection mode|can't lock file|is running - destroy failed`)
 
 // noMedium is how Proxmox VE refuses to put a boot medium into a VM that was never written.
 var noMedium = regexp.MustCompile(`volume '[^':]+:iso/[^']+' does not exist`)

@@ -150,10 +150,11 @@ const notReady = "NodeNotReady"
 // stateOf is what a machine that can be blocked does now; empty for any other. The provider's own words come first.
 func stateOf(m *machines.Machine) string {
 	switch {
-	case m.VM.ID == 0 || m.VM.Busy:
+	case m.VM.ID == 0 || m.VM.Busy && m.Staying():
 		return ""
 	case !m.Staying():
-		if m.VM.Reason != machines.DeletionFailed {
+		// A destroy task that fails is no error to the provider: it stays at Deleting.
+		if m.VM.Reason != machines.DeletionFailed && m.VM.Reason != machines.Deleting {
 			return ""
 		}
 	case m.Ready:

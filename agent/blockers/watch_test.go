@@ -142,3 +142,14 @@ func TestProxmoxVEIsAskedLittleAndOnlyAboutMachinesThatAreStuck(t *testing.T) {
 	}
 	w.want(2, "can't remove VM 20002 - protection mode enabled")
 }
+
+func TestALockIsNamedThatTheProviderDoesNotNotice(t *testing.T) {
+	w := newWorld(t)
+	if err := w.pve.SetLock(20001, "backup"); err != nil {
+		t.Fatal(err)
+	}
+	w.put(1, machinestest.Machine{Reason: "Deleting", Busy: true})
+	w.Delete(w.Live(machinestest.Key(shop.Namespace, "w-1")))
+	w.pass(time.Minute)
+	w.want(1, "VM 20001 is locked (backup)")
+}

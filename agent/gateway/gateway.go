@@ -69,7 +69,7 @@ func (g *Gateway) answer(ctx context.Context, r *http.Request) *answer {
 	if err != nil {
 		return refusal(http.StatusInternalServerError, oneLine(err))
 	}
-	return a.translate(c)
+	return g.withCause(ctx, c, a).translate(c)
 }
 
 // oneLine makes an error fit for a status line.

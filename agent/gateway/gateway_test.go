@@ -219,3 +219,24 @@ func TestWhoeverHasNoTokenIsNotServed(t *testing.T) {
 		t.Errorf("answer is %d %s", a.status, a.reason)
 	}
 }
+
+func TestAFailedTaskGetsItsCauseFromTheLog(t *testing.T) {
+	const (
+		task   = "/nodes/pve1/tasks/UPID:pve1:1:1:1:qmclone:9000:a@pve:"
+		failed = "clone failed: copy failed: command '/usr/bin/qemu-img convert a b' failed: exit code 1"
+		cause  = "qemu-img: error while writing at byte 1: No space left on device"
+		log    = "200 OK\n" + `{"data":[{"t":"transferred 1%"},{"t":"` + cause + `"},{"t":"Logical volume removed"},{"t":"TASK ERROR: x"}]}`
+	)
+	for _, c := range []struct{ exit, log, want string }{
+		{failed, log, failed + ": " + cause},
+		{failed, "500 no such task\n", failed},
+		{"OK", log, "OK"},
+		{"VM is locked (backup)", log, "VM is locked (backup)"},
+	} {
+		const body = `{"data":{"exitstatus":%q,"starttime":1798159259,"status":"stopped"}}`
+		pve := &fixed{answers: map[string]string{"GET " + task + "/status": "200 OK\n" + fmt.Sprintf(body, c.exit), "GET " + task + "/log?limit=2000": c.log}}
+		if a := serve(t, pve, nil, records(), http.MethodGet, task+"/status", ""); string(a.body) != fmt.Sprintf(body, c.want) {
+			t.Errorf("the answer is %s, want the exit status %q", a.body, c.want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package machines
 
 import (
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,6 +32,7 @@ const (
 	WaitingForClusterAPIMachineAddresses  = "WaitingForClusterAPIMachineAddresses"
 	WaitingForCloudInit                   = "WaitingForCloudInit"
 	WaitingForBootstrapReady              = "WaitingForBootstrapReady"
+	Deleting                              = "Deleting"
 	CloningFailed                         = "CloningFailed"
 	TaskFailed                            = "TaskFailed"
 	PoweringOnFailed                      = "PoweringOnFailed"
@@ -69,6 +71,11 @@ type VM struct {
 	// reason being capmox's state machine (api/v1alpha2/conditions_consts.go).
 	Done            bool
 	Reason, Message string
+}
+
+// StartFailed is true for the condition after a start task that failed. capmox keeps its reason, and the task for a minute.
+func StartFailed(reason, message string) bool {
+	return reason == WaitingForVMPowerUp && strings.Contains(message, "qmstart")
 }
 
 // ReadVM reads a ProxmoxMachine.

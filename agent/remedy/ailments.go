@@ -3,7 +3,6 @@ package remedy
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"kubehenge.dev/agent/machines"
@@ -59,7 +58,7 @@ var ailments = []ailment{
 	// noted and, at best, tried again on the same node.
 	{"start failed", 90 * time.Second, func(m *machines.Machine, g guest) string {
 		refused := m.VM.Reason == machines.PoweringOnFailed
-		failed := m.VM.Reason == machines.WaitingForVMPowerUp && strings.Contains(m.VM.Message, "qmstart")
+		failed := machines.StartFailed(m.VM.Reason, m.VM.Message)
 		if !g.stopped() || !refused && !failed {
 			return ""
 		}

@@ -51,7 +51,8 @@ func outOfPool(pool string, away []*machines.Machine) string {
 	}
 	uuid := strings.TrimPrefix(away[0].VM.ProviderID, "proxmox://")
 	return fmt.Sprintf(verb+" in no pool that Kubehenge can see: %s, as root on a Proxmox VE node, with "+
-		"grep -qi %s /etc/pve/nodes/*/qemu-server/%d.conf && pveum pool modify %s --vms %d --allow-move 1",
+		"grep -qi %s /etc/pve/nodes/*/qemu-server/%d.conf && pveum pool modify %s --vms %d --allow-move 1. "+
+		"If that changes nothing, it is another VM: give it a VMID outside the range in fleet.yaml",
 		named(away), them, uuid, away[0].VM.ID, pool, away[0].VM.ID)
 }
 

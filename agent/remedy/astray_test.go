@@ -21,7 +21,8 @@ func (w *world) hide(vmid int) {
 
 // comeback is how a VM comes back into its pool: the command does nothing where another VM has the VMID.
 func comeback(name string, vmid int) string {
-	return fmt.Sprintf("as root on a Proxmox VE node, with grep -qi %s /etc/pve/nodes/*/qemu-server/%d.conf && pveum pool modify kubehenge/team-a.shop --vms %d --allow-move 1",
+	return fmt.Sprintf("as root on a Proxmox VE node, with grep -qi %s /etc/pve/nodes/*/qemu-server/%d.conf && pveum pool modify kubehenge/team-a.shop --vms %d --allow-move 1. "+
+		"If that changes nothing, it is another VM: give it a VMID outside the range in fleet.yaml",
 		uuidOf(name), vmid, vmid)
 }
 

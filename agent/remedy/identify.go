@@ -110,7 +110,7 @@ func (r *round) glance(m *machines.Machine, h holder) (found whose, asks bool) {
 	shown, unseen := machines.GuestOf(&row, nil), m.VM
 	unseen.ProviderID = ""
 	switch {
-	case m.VM.ID == 0, m.VM.Busy && m.VM.Reason != machines.TaskFailed:
+	case m.VM.ID == 0, m.VM.Busy && m.VM.Reason != machines.TaskFailed && !machines.StartFailed(m.VM.Reason, m.VM.Message):
 		return unclear, false
 	case !listed:
 		return h.whose, true

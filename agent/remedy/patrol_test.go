@@ -39,6 +39,8 @@ var stuck = map[string]struct {
 		"is stuck after a failed Proxmox VE task: the Proxmox VE provider says: qmclone: can't lock file '/var/lock/qemu-server/lock-9000.conf' - got timeout"},
 	"a start that was refused": {machine{VMID: 20000, Reason: "PoweringOnFailed", Message: "unable to start"}, stopped,
 		"cannot be started: the Proxmox VE provider says: unable to start"},
+	"a failed start task that the provider still follows": {machine{VMID: 20000, Busy: true, Reason: "WaitingForVMPowerUp", Message: "qmstart: no bridge"}, stopped,
+		"cannot be started: the Proxmox VE provider says: qmstart: no bridge"},
 	"a start task that failed": {machine{VMID: 20000, Reason: "WaitingForVMPowerUp", Message: "qmstart: bridge 'vmbr9' does not exist"}, stopped,
 		"cannot be started: the Proxmox VE provider says: qmstart: bridge 'vmbr9' does not exist"},
 	"a clone after a failed try": {machine{VMID: 20000, Reason: "CloningFailed", Message: "cannot find node with name pve9"}, stopped,

@@ -23,6 +23,7 @@ func TestEachRefusalOfProxmoxVENamesItsCauseAndWhatHelps(t *testing.T) {
 		`Get "https://pve1:8006/api2/json/nodes": dial tcp 10.0.0.1:8006: connect: connection refused`:                               "the connection to Proxmox VE broke (connection refused)",
 		"found 2 VM templates with tags \"kubehenge;kubeadm-v1.36.3\"":                                                               "capmox found 2 VM templates with the tags kubehenge and kubeadm-v1.36.3, and needs exactly one",
 		"500 command '/usr/bin/ssh -e none -o 'BatchMode=yes' -o 'HostKeyAlias=pve2' root@10.0.0.2 /bin/true' failed: exit code 255": "Proxmox VE answers 500 (ssh to Proxmox VE node pve2 failed: exit code 255)",
+		"qmclone: copy failed: command '/usr/bin/qemu-img convert -p a b' failed: exit code 1: qemu-img: Could not open 'a'":         "the Proxmox VE provider says: qmclone: copy failed: qemu-img failed: exit code 1: qemu-img: Could not open 'a'",
 		"": "the Proxmox VE provider does not say why",
 	} {
 		if got := ExplainProvider(said); got != want {

@@ -119,10 +119,14 @@ func explainISO(message string) string {
 // sshCommand is how Proxmox VE quotes a command of its own on another node, some two hundred characters of it.
 var sshCommand = regexp.MustCompile(`command '[^\n]*?/ssh [^\n]*?HostKeyAlias=([-A-Za-z0-9.]+)[^\n]*?' failed`)
 
+// localCommand is any other command with its arguments.
+var localCommand = regexp.MustCompile(`command '(?:[^ ']*/)?([^ '/]+) [^\n]*?' failed`)
+
 // firstLine is a message's first line, cut where it gets too long for a table.
 func firstLine(message string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
 	line = sshCommand.ReplaceAllString(line, "ssh to Proxmox VE node $1 failed")
+	line = localCommand.ReplaceAllString(line, "$1 failed")
 	const most = 200
 	if len(line) > most {
 		line = strings.ToValidUTF8(line[:most], "") + "..."

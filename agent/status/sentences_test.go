@@ -42,6 +42,8 @@ var sentences = map[string]struct {
 	"The management cluster refuses this: spec.version: too old": {together(noCluster, stop(StepApply, Terminal, "Refused", "The management cluster refuses this: spec.version: too old")), v1alpha1.PhaseError},
 
 	// Creation.
+	"1 of 3 control-plane VMs cloned; shop-cp-a cannot be started: it has more CPUs than its Proxmox VE node, which has 16; trying again since 12:03": {
+		machine("shop-cp-a", "", vmIs("WaitingForVMPowerUp", "qmstart: MAX 16 vcpus allowed per VM on this node")), v1alpha1.PhaseProvisioning},
 	"Waiting for Cluster API to make the first control-plane machine": {func(*Input) {}, v1alpha1.PhaseProvisioning},
 	"0 of 3 control-plane VMs cloned; shop-cp-a waits for its network since 12:03": {
 		machine("shop-cp-a", "", vmIs("WaitingForClusterInfrastructureReady", "")), v1alpha1.PhaseProvisioning},

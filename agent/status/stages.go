@@ -87,7 +87,11 @@ func (m *member) locateVM(c *metav1.Condition) {
 		m.stage, m.waits = stageStarted, "waits to join the cluster"
 		return
 	}
-	if p, ok := failed[c.Reason]; ok {
+	reason := c.Reason
+	if machines.StartFailed(reason, c.Message) {
+		reason = machines.PoweringOnFailed
+	}
+	if p, ok := failed[reason]; ok {
 		m.stage, m.waits = p.stage, p.waits
 		m.trouble, m.terminal = explainProvider(c.Message), c.Reason == needsPerson
 		return
