@@ -2,6 +2,7 @@ package proxmox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -140,15 +141,18 @@ func (p *preparation) passed(point string) error {
 
 // mayPrepare refuses what would give rights to the wrong thing, or fail half way.
 func mayPrepare(s *state) error {
-	for _, name := range append([]string{s.place.ISO}, s.place.Disks...) {
-		if _, there := s.storages[name]; !there {
-			return fmt.Errorf("Proxmox VE has no storage %s, which clusters/fleet.yaml names: make it there, or name another", name)
-		}
+	var errs []error
+	if _, there := s.storages[s.place.ISO]; !there {
+		errs = append(errs, fmt.Errorf("no storage %[1]s in Proxmox VE for boot ISOs: run pvesm add dir %[1]s --path /var/lib/%[1]s --content iso, "+
+			"or set proxmox.isoStorage in clusters/fleet.yaml", s.place.ISO))
 	}
 	for _, name := range s.place.Disks {
+		if _, there := s.storages[name]; !there {
+			errs = append(errs, fmt.Errorf("no storage %s in Proxmox VE: create it, or correct proxmox.storages in clusters/fleet.yaml", name))
+		}
 		if name == s.place.ISO {
 			return fmt.Errorf("storage %s is for disks and for ISOs: the provider may delete everything on the ISOs' storage, so make one for them alone", name)
 		}
 	}
-	return nil
+	return errors.Join(errs...)
 }

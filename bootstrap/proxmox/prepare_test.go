@@ -211,7 +211,7 @@ func TestPrepareRefuses(t *testing.T) {
 		want   string
 	}{
 		"a storage that is not there":    {func(f *v1alpha1.FleetSpec) { f.Proxmox.Storages = []string{"ceph"} }, nil, "no storage ceph"},
-		"an ISO storage that is missing": {func(f *v1alpha1.FleetSpec) { f.Proxmox.ISOStorage = "isos" }, nil, "no storage isos"},
+		"an ISO storage that is missing": {func(f *v1alpha1.FleetSpec) { f.Proxmox.ISOStorage = "isos" }, nil, "pvesm add dir isos"},
 		"disks and ISOs on one storage":  {func(f *v1alpha1.FleetSpec) { f.Proxmox.ISOStorage = "shared" }, nil, "may delete everything"},
 	} {
 		t.Run(name, func(t *testing.T) {
