@@ -91,8 +91,11 @@ func (l *Lab) checkFree() error {
 	for i := range managers {
 		addresses = append(addresses, fmt.Sprintf(":%d", l.webhook(i)), l.health(i))
 	}
-	for _, port := range []int{apiServerPort, etcdClientPort, etcdPeerPort, proxmoxPort, gitPort} {
+	for _, port := range []int{apiServerPort, etcdClientPort, etcdPeerPort, gitPort} {
 		addresses = append(addresses, l.on(port))
+	}
+	if l.options.Own.URL == "" { // a Proxmox VE on this machine has the port on all addresses
+		addresses = append(addresses, l.on(proxmoxPort))
 	}
 	for _, address := range addresses {
 		listener, err := net.Listen("tcp", address)
