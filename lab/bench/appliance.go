@@ -41,6 +41,7 @@ func (r *run) onOffice() []progress.Step {
 		{Name: fmt.Sprintf("make %d changes on the page at once", atOnce), Do: o.changeAtOnce},
 		{Name: fmt.Sprintf("list all clusters %d times", lists), Do: o.list},
 		{Name: "weigh the appliance after the work", Do: o.restWorked},
+		{Name: fmt.Sprintf("follow commits to %d open pages of a busy fleet", openPages), Do: o.livePages},
 	}
 }
 

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -40,10 +41,11 @@ on a busy machine the figures say little.`,
 			if !known {
 				return fmt.Errorf("--output is %q; it may be table or json", output)
 			}
-			var err error
-			if o.Kubehenge, err = os.Executable(); err != nil {
+			self, err := os.Executable()
+			if err != nil {
 				return fmt.Errorf("find this program: %w", err)
 			}
+			o.Kubehenge = cmp.Or(o.Kubehenge, self)
 			o.Out = cmd.ErrOrStderr()
 			report, err := Run(cmd.Context(), o)
 			if err != nil && len(report.Figures) == 0 {
@@ -66,6 +68,7 @@ func (o *Options) addFlags(cmd *cobra.Command, output *string) {
 	f.IntVar(&o.Clusters, "clusters", defaults.Clusters, "small clusters that Cluster API really builds, 11 to 230")
 	f.DurationVar(&o.Idle, "idle", defaults.Idle, "how long the agent is watched, and the appliance left alone, while nothing happens")
 	f.StringSliceVar(&o.Parts, "parts", Parts(), "what to measure")
+	f.StringVar(&o.Kubehenge, "program", "", "measure the agent and appliance of this kubehenge binary (default: the running one)")
 	f.IntVar(&o.Index, "index", DefaultIndex, "which lab: its addresses are 127.<index>.0.0/16")
 	f.StringVar(&o.DataDir, "data", "", "the lab's folder, emptied at each start (default ~/.local/state/kubehenge/lab-<index>)")
 }

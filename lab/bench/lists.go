@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"kubehenge.dev/appliance/client"
-	"kubehenge.dev/appliance/signin"
 )
 
 // lists is how often the list of all clusters is asked for.
@@ -52,13 +51,7 @@ func (o *office) list(ctx context.Context) error {
 
 // fetchList reads the list to its end and returns its size as it came.
 func fetchList(ctx context.Context, browser *http.Client, s client.Session) (int, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL+"/api/clusters", nil)
-	if err != nil {
-		return 0, err
-	}
-	request.Header.Set("Accept-Encoding", "gzip")
-	request.Header.Set("Cookie", signin.CookieName+"="+s.ID)
-	response, err := browser.Do(request)
+	response, err := page{browser, s}.get(ctx, "/api/clusters")
 	if err != nil {
 		return 0, fmt.Errorf("list the clusters: %w", err)
 	}
