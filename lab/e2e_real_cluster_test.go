@@ -128,12 +128,12 @@ func (c *realCluster) lacksPod(t *testing.T, namespace, label string) string {
 	return fmt.Sprintf("%s on %q: %v", pod.Status.Phase, pod.Spec.NodeName, pod.Status.Conditions)
 }
 
-// write makes a ConfigMap and returns "" when the API server has taken it.
+// write makes a ConfigMap and returns "" when the API server has taken it, now or at a try whose answer was lost.
 func (c *realCluster) write(t *testing.T, name string) string {
 	ctx, end := context.WithTimeout(t.Context(), 10*time.Second)
 	defer end()
 	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if _, err := c.api.CoreV1().ConfigMaps("default").Create(ctx, config, metav1.CreateOptions{}); err != nil {
+	if _, err := c.api.CoreV1().ConfigMaps("default").Create(ctx, config, metav1.CreateOptions{}); client.IgnoreAlreadyExists(err) != nil {
 		return err.Error()
 	}
 	c.written = append(c.written, name)

@@ -167,9 +167,7 @@ func bothVMsOn(t *testing.T, c *realCluster) {
 		return c.lacksConditions(t, controlplanev1.KubeadmControlPlaneEtcdClusterHealthyCondition,
 			controlplanev1.KubeadmControlPlaneControlPlaneComponentsHealthyCondition)
 	})
-	if missing := c.lacksPod(t, "web", "app=web"); missing != "" {
-		t.Errorf("the Deployment's pod: %s", missing)
-	}
+	until(t, time.Minute, "the Deployment's pod is Ready again", func() string { return c.lacksPod(t, "web", "app=web") })
 }
 
 func shrinksToOne(t *testing.T, c *realCluster) {
