@@ -1,9 +1,11 @@
 package render
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"hash"
 	"io/fs"
 	"maps"
 	"path"
@@ -11,13 +13,18 @@ import (
 	"strings"
 )
 
-// Changed is a tree with some files written over it, in memory: nothing is stored of what somebody only tries. Files are by path from the root; none is
-// taken away.
+// Changed is a tree with some files written over it, in memory: nothing is stored of what somebody only tries. Files are by path from the root; nil
+// deletes a file or a whole folder, as in git.Change, and a folder that is left empty is gone.
 func Changed(tree Tree, files map[string][]byte) Tree {
-	c := &changedTree{below: tree, folders: map[string]map[string]bool{}, files: map[string]*memoryNode{}}
+	c := &changedTree{below: tree, folders: map[string]map[string]bool{}, files: map[string]*memoryNode{}, deleted: map[string]bool{}}
 	for name, content := range files {
-		c.files[name] = newFile(content)
-		for at := name; at != "."; at = path.Dir(at) {
+		name = path.Clean(name)
+		if content == nil {
+			c.deleted[name] = true
+		} else {
+			c.files[name] = newFile(content)
+		}
+		for at := name; at != path.Dir(at); at = path.Dir(at) {
 			above := path.Dir(at)
 			if c.folders[above] == nil {
 				c.folders[above] = map[string]bool{}
@@ -32,7 +39,18 @@ func Changed(tree Tree, files map[string][]byte) Tree {
 type changedTree struct {
 	below   Tree
 	files   map[string]*memoryNode
+	deleted map[string]bool
 	folders map[string]map[string]bool
+}
+
+// base is the tree that has a path's unchanged content: an empty one at and below a deleted path.
+func (c *changedTree) base(name string) Tree {
+	for at := name; len(c.deleted) > 0 && at != path.Dir(at); at = path.Dir(at) {
+		if c.deleted[at] {
+			return Memory(nil)
+		}
+	}
+	return c.below
 }
 
 // ReadFile implements Tree.
@@ -42,9 +60,10 @@ func (c *changedTree) ReadFile(name string) ([]byte, error) {
 		return f.content, nil
 	}
 	if c.folders[name] != nil {
-		return nil, &fs.PathError{Op: "read", Path: name, Err: fs.ErrInvalid}
+		_, err := c.Digest(name)
+		return nil, cmp.Or[error](err, &fs.PathError{Op: "read", Path: name, Err: fs.ErrInvalid})
 	}
-	return c.below.ReadFile(name)
+	return c.base(name).ReadFile(name)
 }
 
 // ReadDir implements Tree.
@@ -52,19 +71,22 @@ func (c *changedTree) ReadDir(name string) ([]fs.DirEntry, error) {
 	name = path.Clean(name)
 	own := c.folders[name]
 	if own == nil {
-		return c.below.ReadDir(name)
+		return c.base(name).ReadDir(name)
 	}
-	list, err := c.below.ReadDir(name)
+	list, err := c.base(name).ReadDir(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	list = slices.DeleteFunc(slices.Clone(list), func(e fs.DirEntry) bool { return own[e.Name()] })
 	for child := range own {
-		e, err := c.entry(name, child)
-		if err != nil {
+		if e, err := c.entry(name, child); err == nil {
+			list = append(list, e)
+		} else if !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
-		list = append(list, e)
+	}
+	if len(list) == 0 && name != "." {
+		return nil, &fs.PathError{Op: "list", Path: name, Err: fs.ErrNotExist}
 	}
 	slices.SortFunc(list, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
 	return list, nil
@@ -79,25 +101,39 @@ func (c *changedTree) entry(folder, name string) (fs.DirEntry, error) {
 	return memoryEntry{name, &memoryNode{folder: true, digest: digest}}, err
 }
 
-// Digest implements Tree. A folder's is of what is below and of what was written in it.
+// Digest implements Tree. A folder's is of what is below and of what was written or deleted in it.
 func (c *changedTree) Digest(name string) (string, error) {
 	name = path.Clean(name)
 	if f := c.files[name]; f != nil {
 		return f.digest, nil
 	}
 	if c.folders[name] == nil {
-		return c.below.Digest(name)
+		return c.base(name).Digest(name)
 	}
-	was, err := c.below.Digest(name)
+	if len(c.deleted) > 0 { // the folder may be left empty
+		if _, err := c.ReadDir(name); err != nil {
+			return "", err
+		}
+	}
+	was, err := c.base(name).Digest(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}
 	h := sha256.New()
 	h.Write([]byte("changed\x00" + was + "\x00"))
-	for _, file := range slices.Sorted(maps.Keys(c.files)) {
-		if name == "." || strings.HasPrefix(file, name+"/") {
-			h.Write([]byte(file + "\x00" + c.files[file].digest + "\x00"))
-		}
-	}
+	c.hashChanges(h, name)
 	return hex.EncodeToString(h.Sum(nil)), nil
+}
+
+// hashChanges adds what is written and deleted below a folder to a hash.
+func (c *changedTree) hashChanges(h hash.Hash, folder string) {
+	for _, child := range slices.Sorted(maps.Keys(c.folders[folder])) {
+		at := path.Join(folder, child)
+		if f := c.files[at]; f != nil {
+			h.Write([]byte(at + "\x00" + f.digest + "\x00"))
+		} else if c.deleted[at] {
+			h.Write([]byte(at + "\x00deleted\x00"))
+		}
+		c.hashChanges(h, at)
+	}
 }

@@ -1,12 +1,15 @@
 package render_test
 
 import (
+	"errors"
+	"io/fs"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"kubehenge.dev/render"
+	"kubehenge.dev/render/permission"
 )
 
 func TestATreeThatIsChangedInMemoryRendersLikeOneThatWasWritten(t *testing.T) {
@@ -68,5 +71,33 @@ func TestATreeThatIsChangedInMemoryKeepsItsDigestsApart(t *testing.T) {
 	}
 	if digest(one, "clusters") != digest(render.Changed(plain, map[string][]byte{claimFile: []byte("one")}), "clusters") {
 		t.Error("the same change has two digests")
+	}
+}
+
+func TestATreeThatIsChangedInMemoryLosesWhatIsDeleted(t *testing.T) {
+	x := []byte("x")
+	before := render.Memory(map[string][]byte{"a/b/one": x, "a/b/two": x, "a/c/d/only": x, "top": x})
+	for name, c := range map[string]struct {
+		files        map[string][]byte
+		differ, gone []string
+	}{
+		"a file":            {map[string][]byte{"a/b/one": nil}, []string{"a/b/one"}, []string{"a/b/one"}},
+		"the last file":     {map[string][]byte{"a/c/d/only": nil}, []string{"a/c/d/only"}, []string{"a/c/d", "a/c"}},
+		"a folder":          {map[string][]byte{"a/b": nil}, []string{"a/b/one", "a/b/two"}, []string{"a/b", "a/b/two"}},
+		"a replaced folder": {map[string][]byte{"a/c": nil, "a/c/empty": {}}, []string{"a/c/d/only", "a/c/empty"}, []string{"a/c/d"}},
+		"what is not there": {map[string][]byte{"no/file": nil}, nil, []string{"no"}},
+	} {
+		after := render.Changed(before, c.files)
+		if got, err := permission.Paths(before, after); err != nil || !cmp.Equal(c.differ, got) {
+			t.Errorf("%s: %v differ (%v), want %v", name, got, err, c.differ)
+		}
+		for _, path := range c.gone {
+			_, read := after.ReadFile(path)
+			_, list := after.ReadDir(path)
+			_, digest := after.Digest(path)
+			if !errors.Is(read, fs.ErrNotExist) || !errors.Is(list, fs.ErrNotExist) || !errors.Is(digest, fs.ErrNotExist) {
+				t.Errorf("%s: %s is still there: %v, %v, %v", name, path, read, list, digest)
+			}
+		}
 	}
 }
