@@ -2,13 +2,14 @@ package commit
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
 	"reflect"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/json"
 
 	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/render"
@@ -211,31 +212,6 @@ func plainValue(value any) (any, error) {
 		return nil, err
 	}
 	var v any
-	decoder := json.NewDecoder(strings.NewReader(string(text)))
-	decoder.UseNumber()
-	if err := decoder.Decode(&v); err != nil {
-		return nil, err
-	}
-	return whole(v), nil
-}
-
-// whole turns JSON's numbers into whole ones, which YAML then writes as such.
-func whole(value any) any {
-	switch v := value.(type) {
-	case json.Number:
-		if n, err := v.Int64(); err == nil {
-			return n
-		}
-		f, _ := v.Float64() // what JSON takes for a number is one
-		return f
-	case map[string]any:
-		for name := range v {
-			v[name] = whole(v[name])
-		}
-	case []any:
-		for i := range v {
-			v[i] = whole(v[i])
-		}
-	}
-	return value
+	err = json.Unmarshal(text, &v) // whole numbers become int64, which YAML writes without an exponent
+	return v, err
 }
