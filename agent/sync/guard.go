@@ -119,7 +119,7 @@ func presence(d *Desired, key types.NamespacedName, c *v1alpha1.ClusterClaim) st
 
 // short is a commit as people write it.
 func short(commit string) string {
-	const letters = 10
+	const letters = 12
 	if len(commit) > letters {
 		return commit[:letters]
 	}

@@ -158,5 +158,5 @@ func waits(s cluster.Summary) string {
 	if s.Pending == nil {
 		return ""
 	}
-	return fmt.Sprintf("for the agent to take commit %.7s, %s", s.Pending.Commit, s.Pending.Subject)
+	return fmt.Sprintf("for the agent to take commit %.12s, %s", s.Pending.Commit, s.Pending.Subject)
 }
