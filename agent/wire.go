@@ -49,7 +49,7 @@ func (p *parts) addSync(ctx context.Context) error {
 	return addNotify(mgr, p.options, src)
 }
 
-func openRepository(ctx context.Context, o Options) (*git.Repository, error) {
+func openRepository(ctx context.Context, o Options) (*git.Clone, error) {
 	ca, err := optionalFile(o.GitCAFile)
 	if err != nil {
 		return nil, fmt.Errorf("read --git-ca-file: %w", err)
@@ -58,7 +58,7 @@ func openRepository(ctx context.Context, o Options) (*git.Repository, error) {
 	if o.DataDir != "" {
 		dir = filepath.Join(o.DataDir, "repository.git")
 	}
-	repo, err := git.Open(ctx, git.Options{
+	repo, err := git.OpenClone(ctx, git.Options{
 		URL: o.Repository, Branch: o.Branch, Username: o.GitUsername, PasswordFile: o.GitPasswordFile, CABundle: ca, Dir: dir,
 		SSHKeyFile: o.GitSSHKeyFile, KnownHostsFile: o.GitKnownHostsFile,
 	})
@@ -68,7 +68,7 @@ func openRepository(ctx context.Context, o Options) (*git.Repository, error) {
 	return repo, nil
 }
 
-func newSource(ctx context.Context, repo *git.Repository, o Options, last *lastApplied) *source.Source {
+func newSource(ctx context.Context, repo *git.Clone, o Options, last *lastApplied) *source.Source {
 	options := source.Options{Poll: o.Poll, AcceptRewrite: o.AcceptRewrite, LastApplied: func() string { return last.commit(ctx) }}
 	if o.AllowedSignersFile != "" {
 		options.Signers = source.SignersFile(o.AllowedSignersFile)

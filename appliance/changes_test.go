@@ -16,7 +16,7 @@ import (
 // push commits beside the appliance, as a push does.
 func (w *world) push(subject string, files map[string][]byte) string {
 	w.Helper()
-	sha, err := w.server.git.Repository().CommitAndPush(context.Background(), func(*git.Tree) (git.Change, error) {
+	sha, err := w.server.git.Repository().CommitAndAdvance(context.Background(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: files, Message: subject, Author: git.Person{Name: "Carol", Email: "carol@example.org"}}, nil
 	})
 	if err != nil {

@@ -19,7 +19,7 @@ func streamEvents(r *request) (any, error) {
 
 // moved tells who waits for the branch that it has moved.
 func (s *Server) moved() {
-	tip, err := s.git.Repository().Fetch(context.Background())
+	tip, err := s.git.Repository().Head(context.Background())
 	if err != nil {
 		s.opts.Log.Warn("the branch moved, and cannot be read", "reason", err)
 	}

@@ -18,13 +18,13 @@ import (
 )
 
 // mirrored gives the world's appliance a repository elsewhere.
-func (w *world) mirrored(d mirror.Direction) *git.Repository {
+func (w *world) mirrored(d mirror.Direction) *git.Store {
 	w.Helper()
 	dir, err := smarthttp.Init(w.TempDir(), "fleet.git", smarthttp.Rules{KeepHistory: true})
 	if err != nil {
 		w.Fatal(err)
 	}
-	there, err := git.OpenBare(dir, "main")
+	there, err := git.OpenStore(dir, "main")
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -35,9 +35,9 @@ func (w *world) mirrored(d mirror.Direction) *git.Repository {
 	return there
 }
 
-func (w *world) commitThere(there *git.Repository, files map[string][]byte, message string) string {
+func (w *world) commitThere(there *git.Store, files map[string][]byte, message string) string {
 	w.Helper()
-	sha, err := there.CommitAndPush(context.Background(), func(*git.Tree) (git.Change, error) {
+	sha, err := there.CommitAndAdvance(context.Background(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: files, Message: message, Author: git.Person{Name: "dave", Email: "dave@example.org"}}, nil
 	})
 	if err != nil {
@@ -50,7 +50,7 @@ func TestWhatComesThroughTheMirrorPassesTheChecksOfPushes(t *testing.T) {
 	w := newWorld(t)
 	there := w.mirrored(mirror.Both)
 	w.server.mirror.Look(t.Context())
-	if sha, err := there.Fetch(t.Context()); err != nil || sha != w.tip().Hash {
+	if sha, err := there.Head(t.Context()); err != nil || sha != w.tip().Hash {
 		t.Fatalf("there is %s: %v", sha, err)
 	}
 	begin := w.tip().Hash
@@ -95,7 +95,7 @@ func TestWhatCameThroughTheMirrorIsVouchedForAndTold(t *testing.T) {
 		t.Fatal(status)
 	}
 	w.server.mirror.Look(t.Context())
-	if at, err := there.Fetch(t.Context()); err != nil || at != w.tip().Hash {
+	if at, err := there.Head(t.Context()); err != nil || at != w.tip().Hash {
 		t.Errorf("there is %s, %v; want %s", at, err, w.tip().Hash)
 	}
 }
@@ -136,7 +136,7 @@ func TestASignerIsAddedWithoutARestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sha, err := there.CommitAndPush(t.Context(), func(*git.Tree) (git.Change, error) {
+	sha, err := there.CommitAndAdvance(t.Context(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: map[string][]byte{sample.ClaimFile(0): sample.Claim(0, 9)}, Message: "Nine workers",
 			Author: git.Person{Name: "dave", Email: "dave@example.org"}, Signer: signer}, nil
 	})

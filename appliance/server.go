@@ -162,7 +162,7 @@ func (s *Server) prepareLive(context.Context) error {
 
 // warm renders once. A repository without a commit has nothing to render.
 func (s *Server) warm(ctx context.Context) error {
-	if _, err := s.git.Repository().Fetch(ctx); err != nil {
+	if _, err := s.git.Repository().Head(ctx); err != nil {
 		return nil // the branch comes with the first push
 	}
 	state, err := s.writer.Current(ctx)
@@ -174,7 +174,7 @@ func (s *Server) warm(ctx context.Context) error {
 
 // recall reads the branch's history, so that the first who asks for it need not wait; should it fail, they read it.
 func (s *Server) recall(ctx context.Context) {
-	tip, err := s.git.Repository().Fetch(ctx)
+	tip, err := s.git.Repository().Head(ctx)
 	if err == nil {
 		err = s.history.Follow(ctx, tip)
 	}

@@ -87,11 +87,11 @@ func (w *world) begin(bare string, clusters int) {
 			w.Fatal(err)
 		}
 	}
-	r, err := git.OpenBare(bare, "main")
+	r, err := git.OpenStore(bare, "main")
 	if err != nil {
 		w.Fatal(err)
 	}
-	_, err = r.CommitAndPush(context.Background(), func(*git.Tree) (git.Change, error) {
+	_, err = r.CommitAndAdvance(context.Background(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: files, Message: "Begin", Author: git.Person{Name: "root@pam", Email: "root@pam"}}, nil
 	})
 	if err != nil {
@@ -156,7 +156,7 @@ func (b *browser) call(method, path string, body any) (status int, answer map[st
 func (w *world) tip() *git.Commit {
 	w.Helper()
 	r := w.server.git.Repository()
-	sha, err := r.Fetch(w.Context())
+	sha, err := r.Head(w.Context())
 	if err != nil {
 		w.Fatal(err)
 	}

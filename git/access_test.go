@@ -152,12 +152,13 @@ func TestAServersRefusalIsTold(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, smarthttp.Rules{}, smarthttp.Options{BeforePush: func(_ context.Context, in smarthttp.Incoming) bool {
 		in.Tell("clusters/a/b/claim.yaml:7: no such size")
+		in.Tell("the cluster already exists; class not found; " + secret)
 		return false
 	}})
-	r := open(t, git.Options{URL: s.url()})
+	r := open(t, git.Options{URL: s.url(), Password: secret})
 	sha := commit(t, r, "", text("a", "1"))
 	err := r.Push(t.Context(), sha)
-	if !errors.Is(err, git.ErrRefused) || !strings.Contains(err.Error(), "claim.yaml:7: no such size") {
+	if !errors.Is(err, git.ErrRefused) || !strings.Contains(err.Error(), "claim.yaml:7: no such size") || strings.Contains(err.Error(), secret) {
 		t.Errorf("Push says %v", err)
 	}
 }

@@ -22,6 +22,7 @@ func BenchmarkTenThousandOverlays(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+	b.Cleanup(func() { _ = w.Close() })
 	files := map[string][]byte{"clusters/fleet.yaml": []byte("fleet")}
 	for i := range 10_000 {
 		folder := fmt.Sprintf("clusters/team-%d/cluster-%d/", i/100, i)
@@ -45,7 +46,7 @@ func BenchmarkTenThousandOverlays(b *testing.B) {
 	}
 	for b.Loop() {
 		o.Dir = filepath.Join(b.TempDir(), "clone")
-		r, err := git.Open(b.Context(), o)
+		r, err := git.OpenClone(b.Context(), o)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -27,13 +27,12 @@ type Change struct {
 	Committer Person
 	// Signer signs the commit as `git commit -S` with gpg.format=ssh does. Nil leaves it unsigned.
 	Signer ssh.Signer
-	// Parent defaults to Tip. In an empty repository there is none.
+	// Parent defaults to the branch's tip. A branch that does not exist yet has none.
 	Parent string
 }
 
-// CommitFiles makes a commit in the clone, without a working tree and without moving the branch; Push does that. ErrNoChange when the tree stays
-// the same.
-func (r *Repository) CommitFiles(ctx context.Context, c Change) (sha string, err error) {
+// CommitFiles makes a commit without moving the branch. ErrNoChange when the tree stays the same.
+func (r *Store) CommitFiles(ctx context.Context, c Change) (sha string, err error) {
 	parent, after, err := r.changed(ctx, c)
 	if err != nil {
 		return "", fmt.Errorf("commit: %w", err)
@@ -43,20 +42,8 @@ func (r *Repository) CommitFiles(ctx context.Context, c Change) (sha string, err
 	return r.putCommit(c, parent, after)
 }
 
-// Preview is the tree that CommitFiles would commit; of the change it reads Files and Parent. ErrNoChange when the tree stays the same.
-func (r *Repository) Preview(ctx context.Context, c Change) (*Tree, error) {
-	_, after, err := r.changed(ctx, c)
-	if errors.Is(err, ErrNoChange) {
-		return nil, err
-	}
-	if err != nil {
-		return nil, fmt.Errorf("preview a commit: %w", err)
-	}
-	return &Tree{repo: r, root: after}, nil
-}
-
 // changed makes the tree of a change.
-func (r *Repository) changed(ctx context.Context, c Change) (parent, after plumbing.Hash, err error) {
+func (r *Store) changed(ctx context.Context, c Change) (parent, after plumbing.Hash, err error) {
 	if err := ctx.Err(); err != nil {
 		return parent, after, err
 	}
@@ -83,24 +70,20 @@ func (r *Repository) changed(ctx context.Context, c Change) (parent, after plumb
 }
 
 // base is the parent and its root folder.
-func (r *Repository) base(parent string) (p, root plumbing.Hash, err error) {
-	p = r.tip
-	if parent != "" {
-		if p, err = parseHash(parent); err != nil {
-			return p, root, err
-		}
+func (r *Store) base(parent string) (p, root plumbing.Hash, err error) {
+	if parent == "" {
+		p, err = r.reference(r.ref)
+	} else {
+		p, err = parseHash(parent)
 	}
-	if p.IsZero() {
-		return p, emptyTree, nil
+	if err != nil || p.IsZero() {
+		return p, emptyTree, err
 	}
-	c, err := r.commit(p)
-	if err != nil {
-		return p, root, err
-	}
-	return p, plumbing.NewHash(c.Tree), nil
+	root, err = r.rootOf(p.String())
+	return p, root, err
 }
 
-func (r *Repository) putCommit(c Change, parent, root plumbing.Hash) (string, error) {
+func (r *Store) putCommit(c Change, parent, root plumbing.Hash) (string, error) {
 	if c.Author.Name == "" || c.Author.Email == "" {
 		return "", errors.New("commit: the author needs a name and an address")
 	}
@@ -181,7 +164,7 @@ func (e *edit) add(path string, content []byte) error {
 }
 
 // rewrite makes the folder that results from edits on the folder base, and returns emptyTree when nothing is left. The caller holds r.mu.
-func (r *Repository) rewrite(base plumbing.Hash, e *edit) (plumbing.Hash, error) {
+func (r *Store) rewrite(base plumbing.Hash, e *edit) (plumbing.Hash, error) {
 	old, err := r.entries(base)
 	if err != nil {
 		return plumbing.ZeroHash, err
@@ -208,7 +191,7 @@ func (r *Repository) rewrite(base plumbing.Hash, e *edit) (plumbing.Hash, error)
 }
 
 // apply is what becomes of one entry; the zero entry is none, before and after.
-func (r *Repository) apply(name string, old entry, e *edit) (entry, error) {
+func (r *Store) apply(name string, old entry, e *edit) (entry, error) {
 	if e.remove && len(e.below) == 0 {
 		return entry{}, nil
 	}

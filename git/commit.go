@@ -55,7 +55,7 @@ func userIn(message string) (user string) {
 }
 
 // Commit reads one commit by its 40 digits.
-func (r *Repository) Commit(sha string) (*Commit, error) {
+func (r *Objects) Commit(sha string) (*Commit, error) {
 	h, err := parseHash(sha)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (r *Repository) Commit(sha string) (*Commit, error) {
 }
 
 // commit reads one commit. The caller holds r.mu.
-func (r *Repository) commit(h plumbing.Hash) (*Commit, error) {
+func (r *Objects) commit(h plumbing.Hash) (*Commit, error) {
 	content, err := r.object(plumbing.CommitObject, h, maxCommit)
 	if errors.Is(err, plumbing.ErrObjectNotFound) {
 		return nil, fmt.Errorf("%s: %w", h, ErrUnknownCommit)

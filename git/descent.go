@@ -10,7 +10,7 @@ import (
 
 // Descends says whether older is newer itself or one of its ancestors. A commit that the clone does not hold is nobody's ancestor. The answer no
 // costs a walk over all of newer's history.
-func (r *Repository) Descends(ctx context.Context, newer, older string) (bool, error) {
+func (r *Objects) Descends(ctx context.Context, newer, older string) (bool, error) {
 	from, err := parseHash(newer)
 	if err != nil {
 		return false, err
@@ -29,7 +29,7 @@ func (r *Repository) Descends(ctx context.Context, newer, older string) (bool, e
 }
 
 // holds says whether the clone has a commit of that name.
-func (r *Repository) holds(h plumbing.Hash) bool {
+func (r *Objects) holds(h plumbing.Hash) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	_, err := r.object(plumbing.CommitObject, h, maxCommit)
@@ -37,7 +37,7 @@ func (r *Repository) holds(h plumbing.Hash) bool {
 }
 
 // reaches walks breadth first: what is asked for is mostly near.
-func (r *Repository) reaches(ctx context.Context, from, to plumbing.Hash) (bool, error) {
+func (r *Objects) reaches(ctx context.Context, from, to plumbing.Hash) (bool, error) {
 	seen := map[plumbing.Hash]bool{from: true}
 	for queue := []plumbing.Hash{from}; len(queue) > 0; queue = queue[1:] {
 		if queue[0] == to {
@@ -63,7 +63,7 @@ func (r *Repository) reaches(ctx context.Context, from, to plumbing.Hash) (bool,
 }
 
 // parents reads only a commit's parents, and unlike parseCommit takes the oddities of old history. The caller holds r.mu.
-func (r *Repository) parents(h plumbing.Hash) (parents []plumbing.Hash, err error) {
+func (r *Objects) parents(h plumbing.Hash) (parents []plumbing.Hash, err error) {
 	content, err := r.needed(plumbing.CommitObject, h, maxCommit)
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 func TestWhatACommitChangedIsToldAsGitTellsIt(t *testing.T) {
 	t.Parallel()
 	dir, ctx := bareDir(t), context.Background()
-	r, err := OpenBare(dir, "main")
+	r, err := OpenStore(dir, "main")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func TestWhatACommitChangedIsToldAsGitTellsIt(t *testing.T) {
 	}
 	before := ""
 	for i, files := range steps {
-		sha, err := r.CommitAndPush(ctx, func(*Tree) (Change, error) {
+		sha, err := r.CommitAndAdvance(ctx, func(*Tree) (Change, error) {
 			return Change{Files: files, Message: "Step", Author: Person{Name: "a", Email: "a@example.org"}}, nil
 		})
 		if err != nil {
@@ -50,7 +50,7 @@ func TestWhatACommitChangedIsToldAsGitTellsIt(t *testing.T) {
 func TestADiffShowsOnlyTheFilesThatAreAskedForAndNotTooMuch(t *testing.T) {
 	t.Parallel()
 	dir, ctx := bareDir(t), context.Background()
-	r, err := OpenBare(dir, "main")
+	r, err := OpenStore(dir, "main")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestADiffShowsOnlyTheFilesThatAreAskedForAndNotTooMuch(t *testing.T) {
 		files[name] = []byte("line\n")
 		names = append(names, name)
 	}
-	sha, err := r.CommitAndPush(ctx, func(*Tree) (Change, error) {
+	sha, err := r.CommitAndAdvance(ctx, func(*Tree) (Change, error) {
 		return Change{Files: files, Message: "Many", Author: Person{Name: "a", Email: "a@example.org"}}, nil
 	})
 	if err != nil {

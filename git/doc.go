@@ -1,6 +1,11 @@
-// Package git answers: what is in the repository's branch, who signed it, and how does a change get onto it. It fetches one branch into a bare
-// clone, gives the tree at a commit, verifies SSH signatures, and commits and pushes without a working tree. It knows nothing of clusters.
+// Package git reads, signs and writes Git repositories without a working tree. It knows nothing of clusters.
 //
-// It stands on go-git (https://github.com/go-git/go-git), called directly instead of through its Remote type: a fetch of an unchanged branch is
-// one request, a push sends exactly the new objects, and no global protocol registry is changed.
+//   - [Objects] reads commits and trees. [Bare] adds the reads that need the git program.
+//   - [Clone] fetches one branch from a server.
+//   - [Store] commits to a bare repository, moves its branches, attests commits, and pushes.
+//
+// [Repository] combines a Clone and a Store for programs that commit to a server.
+//
+// A Clone needs no git program. It calls go-git (https://github.com/go-git/go-git) directly instead of through its Remote type: a fetch of an
+// unchanged branch is one request, and no global protocol registry is changed. Every push is made by the git program.
 package git

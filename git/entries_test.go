@@ -53,7 +53,7 @@ func FuzzTree(f *testing.F) {
 				t.Errorf("the name %q was let through", e.name)
 			}
 		}
-		r := &Repository{folders: newFolders()}
+		r := &Objects{folders: newFolders()}
 		root := plumbing.ComputeHash(plumbing.TreeObject, content)
 		r.folders.add(root, entries)
 		tree := &Tree{repo: r, root: root}

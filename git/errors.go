@@ -88,7 +88,7 @@ func remoteError(doing string, err error, secrets ...string) error {
 	if known := sshErrors(err); known != nil {
 		return fmt.Errorf("%s: %w", doing, known)
 	}
-	for _, known := range []error{ErrNoCredentials, ErrNonFastForward, ErrRefused, ErrNoBranch, ErrTooLarge, ErrCorrupt, ErrMalformed, ErrUnknownCommit, context.Canceled, context.DeadlineExceeded} {
+	for _, known := range []error{ErrNoCredentials, ErrNoBranch, ErrTooLarge, ErrCorrupt, ErrMalformed, ErrUnknownCommit, context.Canceled, context.DeadlineExceeded} {
 		if errors.Is(err, known) {
 			return fmt.Errorf("%s: %w%s", doing, known, detail(err, known, secrets))
 		}

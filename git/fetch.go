@@ -22,14 +22,7 @@ const checkedRefs = "refs/kubehenge/checked/"
 
 // Fetch brings the clone up to the branch's tip and returns it. When nothing changed it is one request. After a force push it returns the new tip,
 // whatever it descends from; the caller decides. A damaged clone is made afresh.
-func (r *Repository) Fetch(ctx context.Context) (tip string, err error) {
-	if r.bare {
-		h, err := r.readTip()
-		if err != nil {
-			return "", fmt.Errorf("read %s: %w", r.opts.Branch, err)
-		}
-		return h.String(), ctx.Err()
-	}
+func (r *Clone) Fetch(ctx context.Context) (tip string, err error) {
 	err = r.ask(ctx, "fetch "+r.opts.Branch, func(ctx context.Context, session transport.UploadPackSession) error {
 		h, err := r.fetch(ctx, session)
 		tip = h.String()
@@ -43,7 +36,7 @@ func (r *Repository) Fetch(ctx context.Context) (tip string, err error) {
 
 // FetchCommit brings a commit that the branch may not reach any more. Servers give such commits as they are configured (uploadpack.allowAnySHA1InWant
 // and its like): ErrUnknownCommit when they do not.
-func (r *Repository) FetchCommit(ctx context.Context, sha string) error {
+func (r *Clone) FetchCommit(ctx context.Context, sha string) error {
 	h, err := parseHash(sha)
 	if err != nil {
 		return err
@@ -64,10 +57,7 @@ func (r *Repository) FetchCommit(ctx context.Context, sha string) error {
 }
 
 // ask opens a session to fetch, within the time limit, and keeps credentials out of what goes wrong.
-func (r *Repository) ask(ctx context.Context, what string, do func(context.Context, transport.UploadPackSession) error) error {
-	if r.remote == nil {
-		return errReadOnly
-	}
+func (r *Clone) ask(ctx context.Context, what string, do func(context.Context, transport.UploadPackSession) error) error {
 	r.talk.Lock()
 	defer r.talk.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, r.opts.Timeout)
@@ -91,7 +81,7 @@ func (r *Repository) ask(ctx context.Context, what string, do func(context.Conte
 }
 
 // repair makes a damaged clone afresh.
-func (r *Repository) repair() error {
+func (r *Clone) repair() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.corrupt {
@@ -100,7 +90,7 @@ func (r *Repository) repair() error {
 	return r.recreate()
 }
 
-func (r *Repository) fetch(ctx context.Context, session transport.UploadPackSession) (plumbing.Hash, error) {
+func (r *Clone) fetch(ctx context.Context, session transport.UploadPackSession) (plumbing.Hash, error) {
 	refs, err := session.AdvertisedReferencesContext(ctx)
 	if err != nil {
 		return plumbing.ZeroHash, err
@@ -119,7 +109,7 @@ func (r *Repository) fetch(ctx context.Context, session transport.UploadPackSess
 }
 
 // lacking is which of the objects the clone does not hold.
-func (r *Repository) lacking(objects ...plumbing.Hash) (wants []plumbing.Hash) {
+func (r *Clone) lacking(objects ...plumbing.Hash) (wants []plumbing.Hash) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, h := range objects {
@@ -131,29 +121,18 @@ func (r *Repository) lacking(objects ...plumbing.Hash) (wants []plumbing.Hash) {
 }
 
 // arrived moves the tip, after seeing that its commit and root folder are there.
-func (r *Repository) arrived(tip, vouch plumbing.Hash) error {
+func (r *Clone) arrived(tip, vouch plumbing.Hash) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c, err := r.commit(tip)
-	if errors.Is(err, ErrUnknownCommit) {
-		return r.damaged(err)
-	}
-	if err != nil {
-		return err
-	}
-	if _, err := r.entries(plumbing.NewHash(c.Tree)); err != nil {
+	if err := r.readable(tip); err != nil {
 		return err
 	}
 	r.vouch = vouch
 	return r.moveTip(tip)
 }
 
-func (r *Repository) moveTip(tip plumbing.Hash) error {
+func (r *Clone) moveTip(tip plumbing.Hash) error {
 	if tip == r.tip {
-		return nil
-	}
-	if r.bare {
-		r.tip = tip
 		return nil
 	}
 	if err := r.store.SetReference(plumbing.NewHashReference(r.branch(), tip)); err != nil {
@@ -164,7 +143,7 @@ func (r *Repository) moveTip(tip plumbing.Hash) error {
 }
 
 // download asks for wants and stores what comes. The transfer goes to a file first, so that readers wait only for the unpacking.
-func (r *Repository) download(ctx context.Context, session transport.UploadPackSession, caps *capability.List, wants []plumbing.Hash) error {
+func (r *Clone) download(ctx context.Context, session transport.UploadPackSession, caps *capability.List, wants []plumbing.Hash) error {
 	req := packp.NewUploadPackRequestFromCapabilities(caps)
 	if caps.Supports(capability.NoProgress) {
 		if err := req.Capabilities.Set(capability.NoProgress); err != nil {
@@ -199,7 +178,7 @@ func demultiplex(caps *capability.List, res io.Reader) io.Reader {
 }
 
 // spool copies the pack to a temporary file, up to the limit.
-func (r *Repository) spool(pack io.Reader) (*os.File, error) {
+func (r *Clone) spool(pack io.Reader) (*os.File, error) {
 	f, err := os.CreateTemp("", "kubehenge-pack-*")
 	if err != nil {
 		return nil, err
@@ -218,7 +197,7 @@ func (r *Repository) spool(pack io.Reader) (*os.File, error) {
 // unpackLimit is Git's fetch.unpackLimit: smaller packs are stored as single objects, or each commit would leave a pack and its index behind.
 const unpackLimit = 100
 
-func (r *Repository) unpack(pack *os.File) error {
+func (r *Clone) unpack(pack *os.File) error {
 	count, err := packCount(pack)
 	if err != nil {
 		return err
@@ -246,7 +225,7 @@ func packCount(pack *os.File) (uint32, error) {
 const maxHaves = 32
 
 // haves names the tip and some of its ancestors, further and further apart, so that the server finds common history after a rewrite too.
-func (r *Repository) haves() (haves []plumbing.Hash) {
+func (r *Clone) haves() (haves []plumbing.Hash) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	at, step := r.tip, 1

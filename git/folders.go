@@ -45,7 +45,7 @@ func (f *folders) add(h plumbing.Hash, entries []entry) {
 }
 
 // entries reads one folder. The caller holds r.mu.
-func (r *Repository) entries(h plumbing.Hash) ([]entry, error) {
+func (r *Objects) entries(h plumbing.Hash) ([]entry, error) {
 	if e, ok := r.folders.get(h); ok {
 		return e, nil
 	}

@@ -15,14 +15,14 @@ import (
 
 // OpenIncoming opens the bare repository in dir with the objects of a push that git has put aside until the push is taken: those in quarantine, the folder
 // that git names to its pre-receive hook. It is read only, and good until the hook ends.
-func OpenIncoming(dir, quarantine string) (*Repository, error) {
-	r, err := OpenBare(dir, "")
+func OpenIncoming(dir, quarantine string) (*Bare, error) {
+	r, err := OpenStore(dir, "")
 	if err != nil {
 		return nil, err
 	}
-	r.bare, r.quarantine = false, quarantine // nothing is written
+	r.env = r.quarantined(quarantine)
 	r.store = layered{Storer: r.store, above: filesystem.NewStorage(objectsOnly{boundTo(quarantine)}, newObjectCache())}
-	return r, nil
+	return r.Bare, nil
 }
 
 // objectsOnly shows a folder of objects as a repository that has nothing else.

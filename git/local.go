@@ -14,11 +14,7 @@ import (
 
 // OpenLocal opens the repository that a working folder belongs to, in place and to read only: for commands that compare a checkout with a commit. Where go-git
 // cannot read the clone, git's own program is asked, if there is one. The caller closes it.
-func OpenLocal(dir string) (*Repository, error) {
-	o, err := Options{URL: dir}.defaulted()
-	if err != nil {
-		return nil, err
-	}
+func OpenLocal(dir string) (*Objects, error) {
 	var store storage.Storer
 	local, err := gogit.PlainOpenWithOptions(dir, &gogit.PlainOpenOptions{DetectDotGit: true, EnableDotGitCommonDir: true})
 	if err == nil {
@@ -33,11 +29,11 @@ func OpenLocal(dir string) (*Repository, error) {
 		}
 		store = memory.NewStorage()
 	}
-	return &Repository{opts: o, store: &asked{Storer: store, dir: dir}, folders: newFolders()}, nil
+	return newObjects(&asked{Storer: store, dir: dir}, defaultMaxFile), nil
 }
 
 // Resolve turns a revision (HEAD, main, v1.0, HEAD~2, a short hash) into a commit's 40 digits.
-func (r *Repository) Resolve(rev string) (string, error) {
+func (r *Objects) Resolve(rev string) (string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	view, err := gogit.Open(r.store, nil)
@@ -91,5 +87,3 @@ func LeftOut(dir string, folders ...string) (map[string][]byte, error) {
 	}
 	return files, nil
 }
-
-var errReadOnly = errors.New("the repository was opened to read only")

@@ -28,7 +28,7 @@ type Options struct {
 	SSHKeyFile string
 	// KnownHostsFile lists the host keys that are accepted over SSH; required for SSH.
 	KnownHostsFile string
-	// Dir is a folder for the bare clone; it survives restarts and holds nothing else. Empty: the clone is in memory.
+	// Dir is a folder for the bare clone; it survives restarts and holds nothing else. Empty: memory for a Clone, a temporary directory for a Repository.
 	Dir string
 	// Timeout of one fetch or push. Default 2 minutes.
 	Timeout time.Duration
@@ -38,6 +38,8 @@ type Options struct {
 	MaxFile int64
 }
 
+const defaultMaxFile = 4 << 20
+
 func (o Options) defaulted() (Options, error) {
 	if o.URL == "" {
 		return o, errors.New("the repository's URL is missing")
@@ -45,7 +47,7 @@ func (o Options) defaulted() (Options, error) {
 	o.Branch = orDefault(o.Branch, "main")
 	o.Timeout = orDefault(o.Timeout, 2*time.Minute)
 	o.MaxPack = orDefault(o.MaxPack, 1<<30)
-	o.MaxFile = orDefault(o.MaxFile, 4<<20)
+	o.MaxFile = orDefault(o.MaxFile, defaultMaxFile)
 	if err := o.takeUserinfo(); err != nil {
 		return o, err
 	}

@@ -10,7 +10,7 @@ import (
 
 // Origins are the commits with which folders came to be that a commit holds, by folder. It looks back along first parents over that many commits; what came
 // before that, or is not there, is left out. What a merge brought came with the merge.
-func (r *Repository) Origins(ctx context.Context, start string, folders []string, most int) (map[string]*Commit, error) {
+func (r *Objects) Origins(ctx context.Context, start string, folders []string, most int) (map[string]*Commit, error) {
 	found, sought := map[string]*Commit{}, map[string]bool{}
 	for _, f := range folders {
 		is, err := r.hasFolder(start, f)
@@ -50,7 +50,7 @@ func firstParent(c *Commit) string {
 }
 
 // came are the folders among those sought, which a commit has, that the one before it has not.
-func (r *Repository) came(before string, c *Commit, sought map[string]bool) (came []string, err error) {
+func (r *Objects) came(before string, c *Commit, sought map[string]bool) (came []string, err error) {
 	files, err := r.Changed(before, c.Hash)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (r *Repository) came(before string, c *Commit, sought map[string]bool) (cam
 	return came, nil
 }
 
-func (r *Repository) hasFolder(sha, folder string) (bool, error) {
+func (r *Objects) hasFolder(sha, folder string) (bool, error) {
 	if sha == "" {
 		return false, nil
 	}

@@ -9,7 +9,7 @@ import (
 
 func TestWhereAFolderCameFromIsFound(t *testing.T) {
 	t.Parallel()
-	r, err := OpenBare(bareDir(t), "main")
+	r, err := OpenStore(bareDir(t), "main")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func TestWhereAFolderCameFromIsFound(t *testing.T) {
 		{"c/b/y/claim": []byte("3")},
 		{"c/b/y/claim": []byte("4"), "c/b/y-beside/claim": []byte("4")},
 	} {
-		sha, err := r.CommitAndPush(t.Context(), func(*Tree) (Change, error) {
+		sha, err := r.CommitAndAdvance(t.Context(), func(*Tree) (Change, error) {
 			return Change{Files: files, Message: "Step", Author: Person{Name: "a", Email: "a@example.org"}}, nil
 		})
 		if err != nil {

@@ -13,9 +13,11 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/go-git/go-git/v5/plumbing"
 )
 
-// Outside is a repository elsewhere, to which a repository opened in place pushes and from which it fetches. Git's own program talks to it, and for SSH the
+// Outside is a repository elsewhere, to which a Store pushes and from which it fetches. Git's own program talks to it, and for SSH the
 // program ssh. Secrets are only ever named by their files.
 type Outside struct {
 	// URL is https://, ssh:// (or user@host:path), file://, or http:// on loopback. It must hold no password.
@@ -81,16 +83,31 @@ func (o Outside) checkSSH() error {
 
 // PushOutside moves the branch of a repository elsewhere to a commit, and never forces: ErrNonFastForward where that would leave history behind. The
 // server's word for the commit goes with it, where there is one and the other server takes such references.
-func (r *Repository) PushOutside(ctx context.Context, o Outside, commit string) error {
+func (r *Store) PushOutside(ctx context.Context, o Outside, commit string) error {
 	if _, err := parseHash(commit); err != nil {
 		return err
 	}
 	if vouched, err := r.Vouched(commit); err == nil && vouched {
-		ref := checkedRefs + commit
-		_ = r.outside(ctx, o, nil, "push", "--quiet", "--", o.URL, ref+":"+ref) // many forges take branches only; the commit is what counts
+		_ = r.pushVouch(ctx, o, commit) // many forges take branches only; the commit is what counts
 	}
-	if err := r.outside(ctx, o, nil, "push", "--quiet", "--", o.URL, commit+":refs/heads/"+o.Branch); err != nil {
-		return fmt.Errorf("push %s to %s: %w", o.Branch, clean(o.URL), err)
+	return r.push(ctx, o, commit, plumbing.NewBranchReferenceName(o.Branch))
+}
+
+// pushVouch pushes a commit's attestation, unless the server has one.
+func (r *Store) pushVouch(ctx context.Context, o Outside, commit string) error {
+	ref := checkedRefs + commit
+	err := r.push(ctx, o, ref, plumbing.ReferenceName(ref), "--force-with-lease="+ref+":") // an empty lease only creates
+	if errors.Is(err, ErrNonFastForward) {
+		return nil
+	}
+	return err
+}
+
+// push sets a reference on a server.
+func (r *Store) push(ctx context.Context, o Outside, from string, to plumbing.ReferenceName, flags ...string) error {
+	args := slices.Concat([]string{"push", "--quiet"}, flags, []string{"--", o.URL, from + ":" + to.String()})
+	if err := r.outside(ctx, o, nil, args...); err != nil {
+		return fmt.Errorf("push %s to %s: %w", to.Short(), clean(o.URL), err)
 	}
 	return nil
 }
@@ -103,16 +120,13 @@ const helper = `!f() { test "$1" = get && printf 'username=%s\npassword=%s\n' "$
 const outsideLimits = `trap '' XFSZ; ulimit -v 2097152; ulimit -f "$KUBEHENGE_BLOCKS"; exec "$0" "$@"`
 
 // outside runs git in the repository with what it needs to talk to another one; env comes to its environment.
-func (r *Repository) outside(ctx context.Context, o Outside, env []string, args ...string) error {
-	if !r.bare {
-		return errReadOnly
-	}
+func (r *Store) outside(ctx context.Context, o Outside, env []string, args ...string) error {
 	if err := o.Check(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, orDefault(o.Timeout, 2*time.Minute))
 	defer cancel()
-	settings := []string{"--git-dir=" + r.opts.URL, "-c", "transfer.fsckObjects=true", "-c", "fetch.fsck.badTimezone=ignore", "-c", "fetch.fsck.zeroPaddedFilemode=ignore",
+	settings := []string{"--git-dir=" + r.dir, "-c", "transfer.fsckObjects=true", "-c", "fetch.fsck.badTimezone=ignore", "-c", "fetch.fsck.zeroPaddedFilemode=ignore",
 		"-c", "http.followRedirects=false", "-c", "credential.helper="}
 	if o.TokenFile != "" {
 		settings = append(settings, "-c", "credential.helper="+helper)
@@ -132,13 +146,13 @@ func (r *Repository) outside(ctx context.Context, o Outside, env []string, args 
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	return outsideError(said.String(), err)
+	token, _ := Options{PasswordFile: o.TokenFile}.secret() // an unreadable token was not sent either
+	return outsideError(said.String(), err, token)
 }
 
 func (o Outside) env() []string {
-	env := []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "HOME=" + os.DevNull, "LC_ALL=C",
-		"GIT_TERMINAL_PROMPT=0", "GIT_ALLOW_PROTOCOL=https:ssh:file:http", "KUBEHENGE_USER=" + orDefault(o.Username, "git"), "KUBEHENGE_TOKEN_FILE=" + o.TokenFile,
-		fmt.Sprintf("KUBEHENGE_BLOCKS=%d", orDefault(o.MaxPack, 64<<20)/512)}
+	env := Environment("GIT_TERMINAL_PROMPT=0", "GIT_ALLOW_PROTOCOL=https:ssh:file:http", "KUBEHENGE_USER="+orDefault(o.Username, "git"), "KUBEHENGE_TOKEN_FILE="+o.TokenFile,
+		fmt.Sprintf("KUBEHENGE_BLOCKS=%d", orDefault(o.MaxPack, 64<<20)/512))
 	if o.SSHKeyFile != "" {
 		env = append(env, "GIT_SSH_COMMAND=ssh -F "+os.DevNull+" -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes -o GlobalKnownHostsFile="+os.DevNull+" -o ConnectTimeout=20 -i "+
 			quoted(o.SSHKeyFile)+" -o UserKnownHostsFile="+quoted(o.KnownHostsFile))
@@ -155,6 +169,7 @@ var outsides = []struct {
 	is    error
 	words string
 }{
+	{"remote rejected", ErrRefused, ""}, // first, because the server's explanation may contain any of the others
 	{"couldn't find remote ref", ErrNoBranch, ""},
 	{"Authentication failed", ErrUnauthorized, ""},
 	{"could not read Username", ErrUnauthorized, ""},
@@ -164,14 +179,13 @@ var outsides = []struct {
 	{"The requested URL returned error: 403", ErrForbidden, ""},
 	{"not found", ErrRepositoryNotFound, ""},
 	{"does not appear to be a git repository", ErrRepositoryNotFound, ""},
-	{"remote rejected", ErrRefused, ""},
 	{"fsck error", ErrMalformed, ""},
 	{"File too large", ErrTooLarge, "more comes at once than is taken; bring it here in parts by hand"},
 }
 
-func outsideError(said string, err error) error {
-	words := clean(strings.TrimSpace(hints.ReplaceAllString(said, "")))
-	if moved(said) || strings.Contains(said, "[rejected]") {
+func outsideError(said string, err error, token string) error {
+	words := clean(strings.TrimSpace(hints.ReplaceAllString(said, "")), token)
+	if own := serverLines.ReplaceAllString(said, ""); moved(own) || strings.Contains(own, "[rejected]") {
 		return ErrNonFastForward
 	}
 	for _, known := range outsides {
@@ -184,3 +198,6 @@ func outsideError(said string, err error) error {
 
 // hints are git's words to somebody at a terminal.
 var hints = regexp.MustCompile(`(?m)^hint:.*\n?`)
+
+// serverLines are what git passes on from the server and its hooks.
+var serverLines = regexp.MustCompile(`(?m)^remote:.*`)

@@ -1,16 +1,12 @@
 package git
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-
-	"github.com/go-git/go-git/v5/plumbing"
 )
 
 // outsideRef keeps what was fetched, so that git does not throw it away and need not fetch it again.
@@ -19,20 +15,16 @@ const outsideRef = "refs/kubehenge/mirror/"
 // aside is how folders begin in which objects wait that are not the repository's yet. Git's own clearing-up removes what a crash leaves under this name.
 const aside = "tmp_objdir-mirror-"
 
-// FetchOutside brings the branch of a repository elsewhere into one opened in place, beside its own branch, and returns its tip. What comes is put aside until
+// FetchOutside brings the branch of a repository elsewhere into the Store, beside its own branch, and returns its tip. What comes is put aside until
 // all of it is there and was checked, so that a fetch which fails leaves nothing. ErrNoBranch where there is no such branch; ErrTooLarge where more
 // comes at once than MaxPack.
-func (r *Repository) FetchOutside(ctx context.Context, o Outside) (tip string, err error) {
-	if !r.bare {
-		return "", errReadOnly
-	}
-	objects := filepath.Join(r.opts.URL, "objects")
-	dir, err := os.MkdirTemp(objects, aside)
+func (r *Store) FetchOutside(ctx context.Context, o Outside) (tip string, err error) {
+	dir, err := os.MkdirTemp(filepath.Join(r.dir, "objects"), aside)
 	if err != nil {
 		return "", fmt.Errorf("put aside what comes: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	err = r.outside(ctx, o, []string{"GIT_OBJECT_DIRECTORY=" + dir, "GIT_ALTERNATE_OBJECT_DIRECTORIES=" + objects},
+	err = r.outside(ctx, o, r.quarantined(dir),
 		"-c", "fetch.unpackLimit=1", "fetch", "--quiet", "--no-tags", "--no-auto-maintenance", "--no-recurse-submodules", "--", o.URL, "refs/heads/"+o.Branch)
 	if err != nil {
 		return "", fmt.Errorf("fetch %s from %s: %w", o.Branch, clean(o.URL), err)
@@ -44,8 +36,8 @@ func (r *Repository) FetchOutside(ctx context.Context, o Outside) (tip string, e
 }
 
 // fetchHead is what git's last fetch brought.
-func (r *Repository) fetchHead() (string, error) {
-	said, err := os.ReadFile(filepath.Join(r.opts.URL, "FETCH_HEAD"))
+func (r *Store) fetchHead() (string, error) {
+	said, err := os.ReadFile(filepath.Join(r.dir, "FETCH_HEAD"))
 	if err != nil {
 		return "", fmt.Errorf("read what was fetched: %w", err)
 	}
@@ -55,20 +47,17 @@ func (r *Repository) fetchHead() (string, error) {
 }
 
 // keepOutside takes fetched packs into the repository, and a reference that holds them.
-func (r *Repository) keepOutside(ctx context.Context, packs, ref, tip string) error {
-	came, err := movePacks(packs, filepath.Join(r.opts.URL, "objects", "pack"))
+func (r *Store) keepOutside(ctx context.Context, packs, ref, tip string) error {
+	came, err := movePacks(packs, filepath.Join(r.dir, "objects", "pack"))
 	if err != nil {
 		return err
 	}
-	if err := r.program(ctx, "update-ref", "--no-deref", ref, tip); err != nil {
+	if err := r.run(ctx, nil, "update-ref", "--no-deref", ref, tip); err != nil {
 		return fmt.Errorf("keep what was fetched: %w", err)
 	}
-	r.mu.Lock()
-	r.reread()
-	_, err = r.commit(plumbing.NewHash(tip))
-	r.mu.Unlock()
+	_, err = r.Commit(tip)
 	if err == nil && came {
-		_ = r.program(ctx, "gc", "--auto", "--quiet") // it keeps packs few, and the next fetch tries again
+		_ = r.run(ctx, nil, "gc", "--auto", "--quiet") // it keeps packs few, and the next fetch tries again
 	}
 	return err
 }
@@ -91,16 +80,4 @@ func movePacks(from, to string) (came bool, err error) {
 		}
 	}
 	return came, nil
-}
-
-// program runs git in the repository, free of the user's configuration.
-func (r *Repository) program(ctx context.Context, args ...string) error {
-	cmd := exec.CommandContext(ctx, "git", append([]string{"--git-dir=" + r.opts.URL}, args...)...)
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=" + os.DevNull, "HOME=" + os.DevNull}
-	var said bytes.Buffer
-	cmd.Stderr = &said
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(said.String()))
-	}
-	return nil
 }

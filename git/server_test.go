@@ -125,7 +125,12 @@ func newSigner(t *testing.T, seed byte) ssh.Signer {
 	return s
 }
 
-func read(t *testing.T, r *git.Repository, sha, path string) string {
+// treeReader is any of the types that embed git.Objects.
+type treeReader interface {
+	Tree(sha string) (*git.Tree, error)
+}
+
+func read(t *testing.T, r treeReader, sha, path string) string {
 	t.Helper()
 	tree, err := r.Tree(sha)
 	if err != nil {

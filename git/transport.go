@@ -159,32 +159,16 @@ func (k sshKeys) ClientConfig() (*ssh.ClientConfig, error) {
 
 // uploadPack opens a session to fetch. The secret is returned to be kept out of messages.
 func (r *remote) uploadPack() (s transport.UploadPackSession, secret string, err error) {
-	ep, auth, secret, err := r.prepare()
+	ep, err := transport.NewEndpoint(r.opts.URL) // one for each session, because a redirect changes it
+	if err != nil {
+		return nil, "", errors.New("the repository's URL cannot be parsed")
+	}
+	auth, secret, err := r.auth(ep)
 	if err != nil {
 		return nil, secret, err
 	}
 	s, err = r.client.NewUploadPackSession(ep, auth)
 	return s, secret, err
-}
-
-// receivePack opens a session to push.
-func (r *remote) receivePack() (s transport.ReceivePackSession, secret string, err error) {
-	ep, auth, secret, err := r.prepare()
-	if err != nil {
-		return nil, secret, err
-	}
-	s, err = r.client.NewReceivePackSession(ep, auth)
-	return s, secret, err
-}
-
-// prepare makes a fresh endpoint for each session, because a redirect changes it.
-func (r *remote) prepare() (*transport.Endpoint, transport.AuthMethod, string, error) {
-	ep, err := transport.NewEndpoint(r.opts.URL)
-	if err != nil {
-		return nil, nil, "", errors.New("the repository's URL cannot be parsed")
-	}
-	auth, secret, err := r.auth(ep)
-	return ep, auth, secret, err
 }
 
 // shown is the URL as messages show it: never with credentials.

@@ -1,6 +1,7 @@
 package git
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"strings"
@@ -12,13 +13,13 @@ import (
 // Tree is the file tree at one commit: read only, read on demand, safe for several callers. Paths are slash-separated and relative to the root;
 // "" and "." are the root. Links and submodules are listed with their type and refused by ReadFile.
 type Tree struct {
-	repo   *Repository
+	repo   *Objects
 	commit string
 	root   plumbing.Hash
 }
 
 // Tree is the tree at a commit. It reads the commit only.
-func (r *Repository) Tree(sha string) (*Tree, error) {
+func (r *Objects) Tree(sha string) (*Tree, error) {
 	c, err := r.Commit(sha)
 	if err != nil {
 		return nil, err
@@ -54,10 +55,10 @@ func (t *Tree) readFile(path string) ([]byte, error) {
 		return nil, fmt.Errorf("is a folder: %w", fs.ErrInvalid)
 	}
 	size, err := t.repo.store.EncodedObjectSize(e.hash)
-	if err == nil && size > t.repo.opts.MaxFile {
-		return nil, fmt.Errorf("%d bytes, more than %d: %w", size, t.repo.opts.MaxFile, ErrTooLarge)
+	if err == nil && size > t.repo.maxFile {
+		return nil, fmt.Errorf("%d bytes, more than %d: %w", size, t.repo.maxFile, ErrTooLarge)
 	}
-	return t.repo.needed(plumbing.BlobObject, e.hash, t.repo.opts.MaxFile)
+	return t.repo.needed(plumbing.BlobObject, e.hash, t.repo.maxFile)
 }
 
 // ReadDir lists a folder, sorted by name.
@@ -134,7 +135,7 @@ func notBelow(e entry) error {
 
 // dirEntry is one name in a folder, and its own fs.FileInfo.
 type dirEntry struct {
-	repo *Repository
+	repo *Objects
 	e    entry
 }
 
@@ -158,4 +159,19 @@ func (d dirEntry) Size() int64 {
 		return 0
 	}
 	return size
+}
+
+// Size is how many bytes a file or a link has; 0 for what is neither. fs.ErrNotExist as from ReadFile. The content is not read.
+func (t *Tree) Size(path string) (int64, error) {
+	t.repo.mu.Lock()
+	defer t.repo.mu.Unlock()
+	e, err := t.lookup(path)
+	if err != nil || e.isFolder() || e.mode == modeSubmodule {
+		return 0, err
+	}
+	size, err := t.repo.store.EncodedObjectSize(e.hash)
+	if errors.Is(err, plumbing.ErrObjectNotFound) {
+		return 0, t.repo.damaged(fmt.Errorf("file %s is missing", e.hash))
+	}
+	return size, err
 }

@@ -144,7 +144,4 @@ func TestARevisionIsResolvedInACheckoutInPlace(t *testing.T) {
 	if _, err := r.Resolve("nowhere"); !errors.Is(err, git.ErrUnknownCommit) {
 		t.Errorf("Resolve of nothing says %v", err)
 	}
-	if _, err := r.Fetch(t.Context()); err == nil {
-		t.Error("a repository opened in place was fetched")
-	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"golang.org/x/crypto/ssh"
 )
 
@@ -28,47 +27,52 @@ type Vouch struct {
 func vouchName(commit string) string { return "kubehenge/checked/" + commit }
 
 // Vouch is what the server's reference says about the tip, as of the last Fetch; nil when there is none.
-func (r *Repository) Vouch(tip string) (*Vouch, error) {
+func (r *Clone) Vouch(tip string) (*Vouch, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.vouch.IsZero() || r.tip.String() != tip {
 		return nil, nil
 	}
-	content, err := r.needed(plumbing.TagObject, r.vouch, maxCommit)
-	if err != nil {
-		return nil, err
-	}
-	v, err := parseVouch(content)
-	if err != nil {
-		return nil, fmt.Errorf("tag %s: %w", r.vouch, err)
-	}
-	if v.Commit != tip {
-		return nil, fmt.Errorf("tag %s is about another commit: %w", r.vouch, ErrMalformed)
-	}
-	return v, nil
+	return r.readVouch(r.vouch, tip)
 }
 
-// VouchOf is the word for any commit of a repository opened in place; nil when there is none.
-func (r *Repository) VouchOf(commit string) (*Vouch, error) {
-	if _, err := parseHash(commit); err != nil || !r.bare {
+// Vouched tells whether a commit has an attestation, whoever signed it.
+func (r *Store) Vouched(commit string) (bool, error) {
+	tag, err := r.vouchTag(commit)
+	return !tag.IsZero(), err
+}
+
+// VouchOf is a commit's attestation; nil when there is none.
+func (r *Store) VouchOf(commit string) (*Vouch, error) {
+	tag, err := r.vouchTag(commit)
+	if err != nil || tag.IsZero() {
 		return nil, err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	word, err := r.reference(plumbing.ReferenceName(checkedRefs + commit))
-	if err != nil || word.IsZero() {
-		return nil, err
+	return r.readVouch(tag, commit)
+}
+
+func (r *Store) vouchTag(commit string) (plumbing.Hash, error) {
+	h, err := parseHash(commit)
+	if err != nil {
+		return h, err
 	}
-	content, err := r.needed(plumbing.TagObject, word, maxCommit)
+	return r.target(plumbing.ReferenceName(checkedRefs + h.String()))
+}
+
+// readVouch reads a tag that must attest the commit. The caller holds r.mu.
+func (r *Objects) readVouch(tag plumbing.Hash, commit string) (*Vouch, error) {
+	content, err := r.needed(plumbing.TagObject, tag, maxCommit)
 	if err != nil {
 		return nil, err
 	}
 	v, err := parseVouch(content)
-	if err == nil && v.Commit != commit {
-		err = ErrMalformed
-	}
 	if err != nil {
-		return nil, fmt.Errorf("tag %s: %w", word, err)
+		return nil, fmt.Errorf("tag %s: %w", tag, err)
+	}
+	if v.Commit != commit {
+		return nil, fmt.Errorf("tag %s is about another commit: %w", tag, ErrMalformed)
 	}
 	return v, nil
 }
@@ -118,37 +122,28 @@ func encodeVouch(commit, user string, by Person, signer ssh.Signer) ([]byte, err
 	return []byte(content + armored), nil
 }
 
-// PushVouch signs for a commit and puts the word on the server.
-func (r *Repository) PushVouch(ctx context.Context, commit string, by Person, signer ssh.Signer) error {
-	return r.PushVouchFor(ctx, commit, "", by, signer)
-}
-
-// PushVouchFor is PushVouch for a commit that a user pushed; the word says so.
-func (r *Repository) PushVouchFor(ctx context.Context, commit, user string, by Person, signer ssh.Signer) error {
+// Attest signs that a commit has passed the checks, and names the user who pushed it, if any. An existing attestation is kept.
+func (r *Store) Attest(ctx context.Context, commit, user string, by Person, signer ssh.Signer) error {
 	if strings.ContainsAny(user, "\n\x00") {
 		return errors.New("vouch for a commit: the user's name is no name")
 	}
-	if _, err := parseHash(commit); err != nil {
-		return err
-	}
 	if signer == nil {
 		return errors.New("vouch for a commit: a signer is needed")
+	}
+	r.moving.Lock()
+	defer r.moving.Unlock()
+	if vouched, err := r.Vouched(commit); err != nil || vouched {
+		return err
 	}
 	content, err := encodeVouch(commit, user, by, signer)
 	if err != nil {
 		return err
 	}
 	r.mu.Lock()
-	h, err := r.put(plumbing.TagObject, content)
+	tag, err := r.put(plumbing.TagObject, content)
 	r.mu.Unlock()
 	if err != nil {
 		return err
 	}
-	return r.pushRef(ctx, plumbing.ReferenceName(checkedRefs+commit), h, func(context.Context, plumbing.Hash, map[string]plumbing.Hash) (*bytes.Buffer, error) {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		var pack bytes.Buffer
-		_, err := packfile.NewEncoder(&pack, r.store, false).Encode([]plumbing.Hash{h}, 0)
-		return &pack, err
-	})
+	return r.updateRef(ctx, plumbing.ReferenceName(checkedRefs+commit), plumbing.ZeroHash, tag)
 }

@@ -33,7 +33,7 @@ func (l *Lab) servePlain(ctx context.Context) error {
 	handler, err := smarthttp.New(smarthttp.Options{
 		Dir:          l.path("git"),
 		Authenticate: l.authenticate,
-		AfterPush:    func(smarthttp.Push) { l.nudge() },
+		AfterPush:    func(context.Context, smarthttp.Push) { l.nudge() },
 		Log:          slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

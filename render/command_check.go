@@ -129,7 +129,7 @@ func baseTree(root, revision string) (tree Tree, done func(), err error) {
 	return tree, done, nil
 }
 
-func treeAt(repository *git.Repository, root, revision string) (Tree, error) {
+func treeAt(repository *git.Objects, root, revision string) (Tree, error) {
 	sha, err := repository.Resolve(revision)
 	if err != nil {
 		return nil, err

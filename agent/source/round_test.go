@@ -17,7 +17,7 @@ import (
 	"kubehenge.dev/git"
 )
 
-// repo is a real clone in memory, never pushed, with a tip and an error set by the test.
+// repo is a real clone, never pushed, with a tip and an error set by the test.
 type repo struct {
 	*git.Repository
 	tip     string
@@ -41,6 +41,7 @@ func newRepo(t *testing.T) *repo {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() { _ = r.Close() })
 	return &repo{Repository: r}
 }
 

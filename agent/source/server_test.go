@@ -41,13 +41,16 @@ func newWorld(t *testing.T, o source.Options) *world {
 	if w.bare, err = smarthttp.Init(dir, "fleet.git", smarthttp.Rules{}); err != nil {
 		t.Fatal(err)
 	}
-	h, err := smarthttp.New(smarthttp.Options{Dir: dir, AfterPush: func(smarthttp.Push) { w.notify() }})
+	h, err := smarthttp.New(smarthttp.Options{Dir: dir, AfterPush: func(context.Context, smarthttp.Push) { w.notify() }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	w.server = httptest.NewServer(h)
 	t.Cleanup(func() { w.server.Close() })
-	w.writer = w.clone(git.Options{})
+	if w.writer, err = git.Open(t.Context(), git.Options{URL: w.server.URL + "/fleet.git"}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = w.writer.Close() })
 	o.Poll = time.Hour // what happens in time is the nudges' doing
 	w.source = source.New(w.clone(git.Options{Dir: filepath.Join(dir, "clone")}), o)
 	endpoint := httptest.NewServer(source.NotifyHandler(func() ([]byte, error) { return notifySecret, nil }, w.source.Notify))
@@ -56,10 +59,10 @@ func newWorld(t *testing.T, o source.Options) *world {
 	return w
 }
 
-func (w *world) clone(o git.Options) *git.Repository {
+func (w *world) clone(o git.Options) *git.Clone {
 	w.t.Helper()
 	o.URL = w.server.URL + "/fleet.git"
-	r, err := git.Open(w.t.Context(), o)
+	r, err := git.OpenClone(w.t.Context(), o)
 	if err != nil {
 		w.t.Fatal(err)
 	}

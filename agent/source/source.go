@@ -11,7 +11,7 @@ import (
 	"kubehenge.dev/git"
 )
 
-// Repository is what is asked of a clone; *git.Repository does it.
+// Repository is what is asked of a clone; *git.Clone does it.
 type Repository interface {
 	Fetch(ctx context.Context) (tip string, err error)
 	FetchCommit(ctx context.Context, sha string) error

@@ -98,11 +98,11 @@ func (w *world) begin() {
 			w.Fatal(err)
 		}
 	}
-	r, err := git.OpenBare(w.bare, "main")
+	r, err := git.OpenStore(w.bare, "main")
 	if err != nil {
 		w.Fatal(err)
 	}
-	tip, err := r.CommitAndPush(context.Background(), func(*git.Tree) (git.Change, error) {
+	tip, err := r.CommitAndAdvance(context.Background(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: files, Message: "Begin", Author: git.Person{Name: "root@pam", Email: "root@pam"}}, nil
 	})
 	if err != nil {
@@ -128,11 +128,11 @@ func (w *world) put(list ...kube.Object) {
 // agent changes what the agent says of team-0/shop-0, and lets it apply the branch's tip.
 func (w *world) agent(change func(*v1alpha1.ClusterClaimStatus)) {
 	w.Helper()
-	r, err := git.OpenBare(w.bare, "main")
+	r, err := git.OpenStore(w.bare, "main")
 	if err != nil {
 		w.Fatal(err)
 	}
-	tip, err := r.Fetch(context.Background())
+	tip, err := r.Head(context.Background())
 	if err != nil {
 		w.Fatal(err)
 	}

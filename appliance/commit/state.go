@@ -56,7 +56,7 @@ func (w *Writer) Current(ctx context.Context) (*State, error) {
 
 // rendered reads the branch's tip, and returns its State if that exists already.
 func (w *Writer) rendered(ctx context.Context) (string, *State, error) {
-	commit, err := w.opts.Repository.Fetch(ctx)
+	commit, err := w.opts.Repository.Head(ctx)
 	if state := w.tip.state.Load(); err == nil && state != nil && state.Commit == commit {
 		return commit, state, nil
 	}

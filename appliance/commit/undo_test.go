@@ -138,3 +138,19 @@ func TestRangesAreClearOfTheNetwork(t *testing.T) {
 		t.Errorf("endpoint of no network %s", got)
 	}
 }
+
+func TestPreviewsAndRejectedChangesWriteNoObjects(t *testing.T) {
+	w := newWorld(t)
+	scaled := w.push("Scale", map[string][]byte{sample.ClaimFile(0): sample.Claim(0, 5), sample.Folder(0) + "/NOTES": []byte("x")})
+	w.push("Scale another", map[string][]byte{sample.ClaimFile(1): sample.Claim(1, 6)})
+	before := w.git("count-objects")
+	if answer, err := w.MayUndo(t.Context(), person("alice"), scaled); err != nil || !answer.OK {
+		t.Errorf("MayUndo says %+v, %v", answer, err)
+	}
+	if _, err := w.Scale(t.Context(), person("eve", "VM.Audit /"), shop0, "", "workers", 7); !errors.As(err, new(*commit.DeniedError)) {
+		t.Errorf("a change without the privilege: %v", err)
+	}
+	if after := w.git("count-objects"); after != before {
+		t.Errorf("%s, was %s", after, before)
+	}
+}

@@ -62,7 +62,7 @@ func newWorld(t *testing.T, change ...func(map[string][]byte)) *world {
 // writer is a Writer on the bare repository.
 func (w *world) writer() *commit.Writer {
 	w.Helper()
-	inPlace, err := git.OpenBare(w.bare, "main")
+	inPlace, err := git.OpenStore(w.bare, "main")
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -79,6 +79,7 @@ func (w *world) clone() *git.Repository {
 	if err != nil {
 		w.Fatal(err)
 	}
+	w.Cleanup(func() { _ = r.Close() })
 	return r
 }
 

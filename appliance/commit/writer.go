@@ -1,10 +1,12 @@
 package commit
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 	"sync"
 	"unicode"
@@ -29,8 +31,8 @@ const (
 
 // Options say where commits go and who signs them.
 type Options struct {
-	// Repository is a clone of the repository.
-	Repository *git.Repository
+	// Repository gets the commits, on its branch.
+	Repository *git.Store
 	// Judge judges each change.
 	Judge *review.Judge
 	// Signer is the appliance's key.
@@ -93,6 +95,21 @@ type proposal struct {
 	verify func(after *render.Rendering) error
 }
 
+// changes tells whether any file differs from the tree's.
+func (p *proposal) changes(tree render.Tree) bool {
+	for name, content := range p.files {
+		old, err := tree.ReadFile(name)
+		same := err == nil && bytes.Equal(old, content)
+		if content == nil {
+			same = errors.Is(err, fs.ErrNotExist)
+		}
+		if !same {
+			return true
+		}
+	}
+	return false
+}
+
 func (w *Writer) try(ctx context.Context, who author, propose func(author, *State) (*proposal, error)) (*Result, error) {
 	state, err := w.Current(ctx)
 	if err != nil {
@@ -102,31 +119,30 @@ func (w *Writer) try(ctx context.Context, who author, propose func(author, *Stat
 	if err != nil {
 		return nil, err
 	}
-	if tip, err := w.opts.Repository.Fetch(ctx); err != nil || tip != state.Commit {
+	if tip, err := w.opts.Repository.Head(ctx); err != nil || tip != state.Commit {
 		return nil, cmp.Or(err, git.ErrNonFastForward)
 	}
 	sha, err := w.opts.Repository.CommitFiles(ctx, w.change(who.Person, state, p, verdict.Needs))
 	if err != nil {
 		return nil, err
 	}
-	if err := w.opts.Repository.Push(ctx, sha); err != nil {
+	if err := w.opts.Repository.Advance(ctx, sha); err != nil {
 		return nil, err
 	}
 	return &Result{Commit: sha, Subject: p.subject, Checked: verdict.Needs}, nil
 }
 
-// prepare makes a change on a state of the repository and has it judged.
+// prepare makes a change on a state of the repository and has it judged, in memory.
 func (w *Writer) prepare(ctx context.Context, who author, state *State, propose func(author, *State) (*proposal, error)) (*proposal, *review.Verdict, error) {
 	p, err := propose(who, state)
 	if err != nil {
 		return nil, nil, err
 	}
 	p.subject = oneLine(p.subject)
-	after, err := w.opts.Repository.Preview(ctx, git.Change{Files: p.files, Parent: state.Commit})
-	if err != nil {
-		return nil, nil, err
+	if !p.changes(state.Tree) {
+		return nil, nil, git.ErrNoChange
 	}
-	verdict, err := who.judge.Judge(ctx, state.Tree, after)
+	verdict, err := who.judge.Judge(ctx, state.Tree, render.Changed(state.Tree, p.files))
 	if err != nil {
 		return nil, nil, err
 	}

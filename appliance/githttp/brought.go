@@ -32,7 +32,7 @@ var broughtChecks = []check{
 // Take judges a commit that is in the repository already and on no branch, and moves the branch to it where nothing is against it; lines say what is.
 // git.ErrNonFastForward says that somebody else was faster.
 func (h *Handler) Take(ctx context.Context, commit string, by Bringer) (lines []string, err error) {
-	old, err := h.repository.Fetch(ctx)
+	old, err := h.repository.Head(ctx)
 	if errors.Is(err, git.ErrNoBranch) {
 		old, err = none, nil
 	}
@@ -40,19 +40,19 @@ func (h *Handler) Take(ctx context.Context, commit string, by Bringer) (lines []
 		return nil, err
 	}
 	u := smarthttp.Update{Ref: "refs/heads/" + h.opts.Branch, Old: old, New: commit}
-	p := &pushed{Incoming: smarthttp.Incoming{Identity: by.Name}, h: h, update: u, objects: h.repository, signers: by.Signers}
+	p := &pushed{Incoming: smarthttp.Incoming{Identity: by.Name}, h: h, update: u, objects: h.repository.Bare, signers: by.Signers}
 	if lines, err = p.ask(ctx, broughtChecks); err != nil {
 		return nil, fmt.Errorf("judge what %s brought: %w", by.Name, err)
 	}
 	if len(lines) > 0 {
 		lines = shown(lines)
-		h.refused(by.Name, []smarthttp.Update{u}, lines)
+		h.refused(ctx, by.Name, []smarthttp.Update{u}, lines)
 		return lines, nil
 	}
-	if err := h.repository.Push(ctx, commit); err != nil {
+	if err := h.repository.Advance(ctx, commit); err != nil {
 		return nil, err
 	}
-	h.afterPush(smarthttp.Push{Identity: by.Name, Updates: []smarthttp.Update{u}})
+	h.afterPush(context.WithoutCancel(ctx), smarthttp.Push{Identity: by.Name, Updates: []smarthttp.Update{u}})
 	return nil, nil
 }
 

@@ -162,7 +162,7 @@ func TestTheServersOwnCommitsComeBack(t *testing.T) {
 	// Somebody pushed one here without a signature, and the server made one; then the branch was lost, as by a backup that is brought back.
 	m.scale("", 3)
 	m.must("push", "-q", "origin", "main")
-	own, err := m.handler.Repository().CommitAndPush(t.Context(), func(*git.Tree) (git.Change, error) {
+	own, err := m.handler.Repository().CommitAndAdvance(t.Context(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: map[string][]byte{sample.ClaimFile(0): sample.Claim(0, 5)}, Message: "Scale to 5\n\nKubehenge-User: alice@pve\n",
 			Author: git.Person{Name: "alice@pve", Email: "alice@pve"}, Signer: m.signer}, nil
 	})
@@ -189,7 +189,7 @@ func TestAWordThatTheServerDidNotGiveCountsForNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := m.handler.Repository().PushVouch(t.Context(), sha, git.Person{Name: "m", Email: "m@example.org", When: m.clock.Now()}, signer); err != nil {
+	if err := m.handler.Repository().Attest(t.Context(), sha, "", git.Person{Name: "m", Email: "m@example.org", When: m.clock.Now()}, signer); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]string{"commit ID (Scale to 3) is not signed" + right}, withoutIDs(m.bring(m.signers()))); diff != "" {

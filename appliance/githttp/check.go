@@ -32,9 +32,9 @@ type pushed struct {
 	smarthttp.Incoming
 	h       *Handler
 	update  smarthttp.Update
-	objects *git.Repository // the repository with what came
-	commits []*git.Commit   // that came, newest first
-	files   []string        // that they brought, each once
+	objects *git.Bare     // the repository with what came
+	commits []*git.Commit // that came, newest first
+	files   []string      // that they brought, each once
 	verdict *review.Verdict
 	// signers are whose signatures count where a bringer brought it; nil where none is wanted.
 	signers func() (git.AllowedSigners, error)
@@ -74,7 +74,7 @@ func (h *Handler) beforePush(ctx context.Context, in smarthttp.Incoming) bool {
 	}
 	h.logJudged(in, len(lines) == 0, h.opts.Clock.Since(begun))
 	if len(lines) > 0 {
-		h.refused(in.Identity, in.Updates, lines)
+		h.refused(ctx, in.Identity, in.Updates, lines)
 		return false
 	}
 	for _, u := range in.Updates {
@@ -264,7 +264,7 @@ func changesSomething(_ context.Context, p *pushed) ([]string, error) {
 }
 
 func privileges(ctx context.Context, p *pushed) (lines []string, err error) {
-	holder, err := p.h.holder(p.Identity)
+	holder, err := p.h.holder(ctx, p.Identity)
 	if err != nil {
 		return nil, err
 	}

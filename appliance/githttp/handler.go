@@ -14,7 +14,6 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/crypto/ssh"
@@ -74,18 +73,23 @@ type Options struct {
 type Handler struct {
 	opts       Options
 	git        *smarthttp.Handler
-	repository *git.Repository
+	repository *git.Store
 	late       remembered
 	own        git.AllowedSigners // the server's key
-
-	mu      sync.Mutex
-	sources map[string]source // by user, as they last came
 }
 
 // source is somebody who is signed in, and where from.
 type source struct {
 	*signin.Identity
 	from netip.Addr
+}
+
+type sourceKey struct{}
+
+// sourceOf is who made a request; the zero value for the mirror.
+func sourceOf(ctx context.Context) source {
+	who, _ := ctx.Value(sourceKey{}).(source)
+	return who
 }
 
 // New makes the repository where it is not there, and gives the server's word for a tip that was taken before a crash and has none.
@@ -103,11 +107,11 @@ func New(ctx context.Context, o Options) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &Handler{opts: o, sources: map[string]source{}}
+	h := &Handler{opts: o}
 	if h.own, err = git.ParseAllowedSigners([]byte("kubehenge " + string(ssh.MarshalAuthorizedKey(o.Signer.PublicKey())))); err != nil {
 		return nil, fmt.Errorf("read the own key: %w", err)
 	}
-	if h.repository, err = git.OpenBare(dir, o.Branch); err != nil {
+	if h.repository, err = git.OpenStore(dir, o.Branch); err != nil {
 		return nil, err
 	}
 	h.git, err = smarthttp.New(smarthttp.Options{Dir: o.Dir, Prefix: Prefix, MaxBody: maxBody, Timeout: timeout, Log: o.Log, BeforePush: h.beforePush, AfterPush: h.afterPush})
@@ -121,7 +125,7 @@ func New(ctx context.Context, o Options) (*Handler, error) {
 }
 
 // Repository is the served repository, to be worked on in place.
-func (h *Handler) Repository() *git.Repository { return h.repository }
+func (h *Handler) Repository() *git.Store { return h.repository }
 
 // ServeHTTP answers one request of git's.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -148,8 +152,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.closed(w, reason, err)
 		return
 	}
-	h.remember(source{who, addressOf(r)})
-	h.git.ServeHTTP(w, r.WithContext(smarthttp.WithIdentity(r.Context(), who.User)))
+	ctx := context.WithValue(r.Context(), sourceKey{}, source{who, addressOf(r)})
+	h.git.ServeHTTP(w, r.WithContext(smarthttp.WithIdentity(ctx, who.User)))
 }
 
 // ReaderUser is the user as which the agent reads the repository. No user of Proxmox VE has a name without a realm.
@@ -175,21 +179,9 @@ func (h *Handler) read(w http.ResponseWriter, r *http.Request, token string) {
 	h.git.ServeHTTP(w, r.WithContext(smarthttp.WithIdentity(r.Context(), ReaderUser)))
 }
 
-func (h *Handler) remember(who source) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.sources[who.User] = who
-}
-
-func (h *Handler) source(user string) source {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.sources[user]
-}
-
 // holder is what somebody who is signed in may.
-func (h *Handler) holder(user string) (*view.Holder, error) {
-	who := h.source(user)
+func (h *Handler) holder(ctx context.Context, user string) (*view.Holder, error) {
+	who := sourceOf(ctx)
 	if who.Identity == nil {
 		return nil, fmt.Errorf("%s is not signed in", user)
 	}

@@ -119,10 +119,10 @@ func TestTheServerVouchesForWhatItTook(t *testing.T) {
 func (w *world) seesWord(tip string) {
 	w.Helper()
 	r := w.handler.Repository()
-	if _, err := r.Fetch(w.Context()); err != nil {
+	if _, err := r.Head(w.Context()); err != nil {
 		w.Fatal(err)
 	}
-	v, err := r.Vouch(tip)
+	v, err := r.VouchOf(tip)
 	if err != nil || v == nil {
 		w.Fatalf("no word for %s: %v", tip, err)
 	}

@@ -16,11 +16,11 @@ import (
 const vouchTime = 30 * time.Second
 
 // afterPush gives the server's word for what was taken. Should it fail, the next start gives it for the tip, and until then the next push's own word does.
-func (h *Handler) afterPush(p smarthttp.Push) {
+func (h *Handler) afterPush(ctx context.Context, p smarthttp.Push) {
 	for _, u := range p.Updates {
-		h.write(audit.Event{User: p.Identity, What: "push", On: u.Ref, Commit: u.New, Detail: "from " + u.Old})
+		h.write(ctx, audit.Event{User: p.Identity, What: "push", On: u.Ref, Commit: u.New, Detail: "from " + u.Old})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), vouchTime)
+	ctx, cancel := context.WithTimeout(ctx, vouchTime)
 	defer cancel()
 	user := p.Identity
 	if !strings.Contains(user, "@") {
@@ -41,7 +41,7 @@ func (h *Handler) afterPush(p smarthttp.Push) {
 const maxRefused = 4000
 
 // refused remembers and records a push that was not taken: once, however many references it was to move.
-func (h *Handler) refused(user string, updates []smarthttp.Update, lines []string) {
+func (h *Handler) refused(ctx context.Context, user string, updates []smarthttp.Update, lines []string) {
 	why := cut(strings.Join(lines, "; "), maxRefused)
 	h.late.refuse(Refusal{h.opts.Clock.Now().UTC(), user, why})
 	e := audit.Event{User: user, What: "push", Refused: why}
@@ -52,11 +52,11 @@ func (h *Handler) refused(user string, updates []smarthttp.Update, lines []strin
 	if n := len(updates) - 1; n > 0 {
 		e.Detail += fmt.Sprintf(", and %d references more", n)
 	}
-	h.write(e)
+	h.write(ctx, e)
 }
 
-func (h *Handler) write(e audit.Event) {
-	if at := h.source(e.User).from; at.IsValid() {
+func (h *Handler) write(ctx context.Context, e audit.Event) {
+	if at := sourceOf(ctx).from; at.IsValid() {
 		e.From = at.String()
 	}
 	if err := h.opts.Audit.Write(e); err != nil {
@@ -66,7 +66,7 @@ func (h *Handler) write(e audit.Event) {
 
 // vouchTip gives the server's word for a tip that was taken and has none.
 func (h *Handler) vouchTip(ctx context.Context) error {
-	tip, err := h.repository.Fetch(ctx)
+	tip, err := h.repository.Head(ctx)
 	if errors.Is(err, git.ErrNoBranch) {
 		return nil
 	}
@@ -88,5 +88,5 @@ func (h *Handler) vouch(ctx context.Context, commit, user string) error {
 	}
 	by := h.opts.By
 	by.When = h.opts.Clock.Now()
-	return h.repository.PushVouchFor(ctx, commit, user, by, h.opts.Signer)
+	return h.repository.Attest(ctx, commit, user, by, h.opts.Signer)
 }

@@ -135,7 +135,7 @@ func (w *world) start() {
 }
 
 func (w *world) place(ctx context.Context) (permission.Place, error) {
-	if _, err := w.handler.Repository().Fetch(ctx); err != nil {
+	if _, err := w.handler.Repository().Head(ctx); err != nil {
 		return permission.Place{}, err
 	}
 	return permission.Place{WorkloadPool: "kubehenge"}, nil

@@ -12,7 +12,7 @@ import (
 
 // Index knows all commits of a branch. It is safe for concurrent use.
 type Index struct {
-	repository *git.Repository
+	repository *git.Store
 	pusher     func(commit string) string
 
 	follow sync.Mutex // one reader of new commits at a time; taken before mu
@@ -36,7 +36,7 @@ type life struct {
 
 // New is an Index of a repository that is opened in place. It knows nothing before Follow. Pusher says who pushed a commit as the tip of a push, empty for
 // nobody; nil where nobody knows.
-func New(r *git.Repository, pusher func(commit string) string) *Index {
+func New(r *git.Store, pusher func(commit string) string) *Index {
 	if pusher == nil {
 		pusher = func(string) string { return "" }
 	}

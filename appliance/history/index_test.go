@@ -134,7 +134,7 @@ func (w *world) merge(a, b string) string {
 func (w *world) mergeAs(tree, a, b string) string {
 	w.Helper()
 	run := func(args ...string) string {
-		cmd := exec.Command("git", append([]string{"--git-dir=" + w.repository.URL(), "-c", "user.name=merger", "-c", "user.email=m@example.org"}, args...)...)
+		cmd := exec.Command("git", append([]string{"--git-dir=" + w.repository.Dir(), "-c", "user.name=merger", "-c", "user.email=m@example.org"}, args...)...)
 		out, err := cmd.Output()
 		if err != nil {
 			w.Fatalf("git %v: %v", args, err)
@@ -204,7 +204,7 @@ func TestABranchThatWasMovedByHandIsReadAnew(t *testing.T) {
 	begin := w.tip()
 	w.commit("alice", "One", map[string][]byte{sample.ClaimFile(0): claim(0, 5)})
 	w.follow()
-	if err := exec.Command("git", "--git-dir="+w.repository.URL(), "update-ref", "refs/heads/main", begin).Run(); err != nil {
+	if err := exec.Command("git", "--git-dir="+w.repository.Dir(), "update-ref", "refs/heads/main", begin).Run(); err != nil {
 		t.Fatal(err)
 	}
 	w.follow()

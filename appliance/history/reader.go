@@ -22,7 +22,7 @@ type overlay struct {
 
 // reader tells what commits did. It remembers folders by their path, so that the folder before a commit is mostly known from the commit before.
 type reader struct {
-	repository *git.Repository
+	repository *git.Store
 	folders    map[string]overlay
 }
 

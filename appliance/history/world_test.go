@@ -17,7 +17,7 @@ import (
 type world struct {
 	testing.TB
 	*history.Index
-	repository *git.Repository
+	repository *git.Store
 	now        time.Time
 }
 
@@ -27,7 +27,7 @@ func newWorld(t testing.TB, clusters int) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := git.OpenBare(bare, "main")
+	r, err := git.OpenStore(bare, "main")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,14 +52,14 @@ func (w *world) commitOn(parent, author, message string, files map[string][]byte
 	if err != nil {
 		w.Fatal(err)
 	}
-	if err := w.repository.Push(context.Background(), sha); err != nil {
+	if err := w.repository.Advance(context.Background(), sha); err != nil {
 		w.Fatal(err)
 	}
 	return sha
 }
 
 func (w *world) tip() string {
-	tip, err := w.repository.Fetch(context.Background())
+	tip, err := w.repository.Head(context.Background())
 	if err != nil {
 		return ""
 	}

@@ -64,7 +64,7 @@ const (
 // Options say what is mirrored where.
 type Options struct {
 	// Repository is the one that is served here, opened in place.
-	Repository *git.Repository
+	Repository *git.Store
 	// Outside is the one elsewhere.
 	Outside git.Outside
 	// Direction. Default To.
@@ -196,7 +196,7 @@ func fault(err error) (State, string) {
 const maxCounted = 1000
 
 func (m *Mirror) round(ctx context.Context) (State, string, error) {
-	here, err := m.opts.Repository.Fetch(ctx)
+	here, err := m.opts.Repository.Head(ctx)
 	if errors.Is(err, git.ErrNoBranch) {
 		here, err = "", nil
 	}

@@ -24,7 +24,7 @@ import (
 // world is a repository here and one elsewhere, and what the judge says of commits that come.
 type world struct {
 	*testing.T
-	here, there *git.Repository
+	here, there *git.Store
 	dir         string // of the one elsewhere
 	refuse      []string
 	judged      int
@@ -39,22 +39,22 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-func (w *world) bare(dir string) *git.Repository {
+func (w *world) bare(dir string) *git.Store {
 	w.Helper()
 	bare, err := smarthttp.Init(dir, "fleet.git", smarthttp.Rules{KeepHistory: true})
 	if err != nil {
 		w.Fatal(err)
 	}
-	r, err := git.OpenBare(bare, "main")
+	r, err := git.OpenStore(bare, "main")
 	if err != nil {
 		w.Fatal(err)
 	}
 	return r
 }
 
-func (w *world) commit(r *git.Repository, file, content string) string {
+func (w *world) commit(r *git.Store, file, content string) string {
 	w.Helper()
-	sha, err := r.CommitAndPush(context.Background(), func(*git.Tree) (git.Change, error) {
+	sha, err := r.CommitAndAdvance(context.Background(), func(*git.Tree) (git.Change, error) {
 		return git.Change{Files: map[string][]byte{file: []byte(content)}, Message: "Put " + file, Author: git.Person{Name: "a", Email: "a@example.org"}}, nil
 	})
 	if err != nil {
@@ -63,8 +63,8 @@ func (w *world) commit(r *git.Repository, file, content string) string {
 	return sha
 }
 
-func tip(r *git.Repository) string {
-	sha, err := r.Fetch(context.Background())
+func tip(r *git.Store) string {
+	sha, err := r.Head(context.Background())
 	if err != nil {
 		return ""
 	}
@@ -77,7 +77,7 @@ func (w *world) take(ctx context.Context, commit string) ([]string, error) {
 	if w.refuse != nil {
 		return w.refuse, nil
 	}
-	return nil, w.here.Push(ctx, commit)
+	return nil, w.here.Advance(ctx, commit)
 }
 
 func (w *world) mirror(d mirror.Direction, o git.Outside) *mirror.Mirror {
@@ -316,7 +316,7 @@ func TestWhatIsMirroredIsNotShownToWhoClones(t *testing.T) {
 	w.commit(w.there, "a", "1")
 	w.refuse = []string{"no"}
 	w.want(m, mirror.Refused, "")
-	out, err := exec.Command("git", "ls-remote", w.here.URL()).CombinedOutput()
+	out, err := exec.Command("git", "ls-remote", w.here.Dir()).CombinedOutput()
 	if err != nil || len(out) != 0 {
 		t.Errorf("%v: %s", err, out)
 	}
@@ -354,8 +354,8 @@ func TestMoreThanIsTakenAtOnceIsToldAndLeavesNothing(t *testing.T) {
 	rand.NewChaCha8([32]byte{}).Read(noise)
 	w.commit(w.there, "b", string(noise))
 	w.want(m, mirror.Failed, "too large: more comes at once than is taken; bring it here in parts by hand")
-	left, err := filepath.Glob(filepath.Join(w.here.URL(), "objects", "**", "tmp_*"))
-	more, err2 := filepath.Glob(filepath.Join(w.here.URL(), "objects", "tmp_*"))
+	left, err := filepath.Glob(filepath.Join(w.here.Dir(), "objects", "**", "tmp_*"))
+	more, err2 := filepath.Glob(filepath.Join(w.here.Dir(), "objects", "tmp_*"))
 	if left = append(left, more...); err != nil || err2 != nil || len(left) > 0 {
 		t.Errorf("left behind: %v, %v, %v", left, err, err2)
 	}

@@ -158,7 +158,7 @@ func TestOldHistoriesAreTaken(t *testing.T) {
 	commit := pipe(t, dir, "tree "+tree+"\nauthor a <a@example.org> 1700000000 -700\ncommitter a <a@example.org> 1700000000 -700\n\nOld\n",
 		"hash-object", "-t", "commit", "-w", "--literally", "--stdin")
 	must(t, dir, "push", "-q", "origin", commit+":refs/heads/main")
-	r, err := kubehengegit.OpenBare(s.dir, "main")
+	r, err := kubehengegit.OpenStore(s.dir, "main")
 	if err != nil {
 		t.Fatal(err)
 	}

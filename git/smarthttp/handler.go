@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kubehenge.dev/git"
 )
 
 // Options say what is served and to whom.
@@ -29,7 +31,8 @@ type Options struct {
 	// after Timeout.
 	BeforePush func(ctx context.Context, in Incoming) bool
 	// AfterPush is called after a push that moved at least one reference, before the answer to the pusher ends. It must return soon.
-	AfterPush func(Push)
+	// The context has the request's values, and is not cancelled when the pusher disconnects.
+	AfterPush func(context.Context, Push)
 	// MaxBody is the largest request, in bytes, once unpacked. Default 256 MiB.
 	MaxBody int64
 	// Timeout of one request. Default 5 minutes.
@@ -121,7 +124,7 @@ func (h *Handler) push(w http.ResponseWriter, req *http.Request, in Incoming) {
 		return
 	}
 	h.run(w, req, in.Identity, g.env())
-	h.tell(in.Dir, in.Identity, g.close())
+	h.tell(context.WithoutCancel(ctx), in.Dir, in.Identity, g.close())
 }
 
 func (h *Handler) authenticate(req *http.Request) (identity string, ok bool) {
@@ -190,15 +193,12 @@ func (h *Handler) run(w http.ResponseWriter, req *http.Request, identity string,
 		Args: slices.Concat([]string{"-c", limits, h.program}, h.settings(), []string{"http-backend"}),
 		Root: h.opts.Prefix,
 		Dir:  h.opts.Dir,
-		Env: append([]string{
-			"GIT_PROJECT_ROOT=" + h.opts.Dir,
+		Env: append(git.Environment(
+			"GIT_PROJECT_ROOT="+h.opts.Dir,
 			"GIT_HTTP_EXPORT_ALL=1",
-			"GIT_CONFIG_NOSYSTEM=1",
-			"GIT_CONFIG_GLOBAL=" + os.DevNull,
-			"HOME=" + os.DevNull,
-			"REMOTE_USER=" + identity,
+			"REMOTE_USER="+identity,
 			fmt.Sprintf("KUBEHENGE_SECONDS=%d", max(1, int(h.opts.Timeout.Seconds()))),
-		}, env...),
+		), env...),
 		Stderr: stderr{h.opts.Log},
 	}).ServeHTTP(w, withoutCredentials(req))
 }

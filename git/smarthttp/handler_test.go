@@ -1,6 +1,7 @@
 package smarthttp_test
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -35,7 +36,7 @@ func serveBehind(t *testing.T, front func(http.Handler) http.Handler, rules smar
 	t.Helper()
 	s := &served{t: t}
 	o.Dir = t.TempDir()
-	o.AfterPush = func(p smarthttp.Push) {
+	o.AfterPush = func(_ context.Context, p smarthttp.Push) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.pushes = append(s.pushes, p)

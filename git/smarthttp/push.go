@@ -1,6 +1,7 @@
 package smarthttp
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 
@@ -24,7 +25,7 @@ type Push struct {
 type Update struct{ Ref, Old, New string }
 
 // tell calls AfterPush with what now is as the push wanted it.
-func (h *Handler) tell(dir, identity string, wanted []Update) {
+func (h *Handler) tell(ctx context.Context, dir, identity string, wanted []Update) {
 	if h.opts.AfterPush == nil {
 		return
 	}
@@ -36,7 +37,7 @@ func (h *Handler) tell(dir, identity string, wanted []Update) {
 		}
 	}
 	if len(done) > 0 {
-		h.opts.AfterPush(Push{Repository: filepath.Base(dir), Identity: identity, Updates: done})
+		h.opts.AfterPush(ctx, Push{Repository: filepath.Base(dir), Identity: identity, Updates: done})
 	}
 }
 

@@ -24,7 +24,7 @@ type fleet struct {
 	files    map[string][]byte
 	options  git.Options
 	writer   *git.Repository
-	clone    *git.Repository
+	clone    *git.Clone
 	tip      string
 }
 
@@ -65,12 +65,15 @@ func (f *fleet) push(ctx context.Context, files map[string][]byte) error {
 
 // reopen opens the clone anew, so that it remembers nothing.
 func (f *fleet) reopen(ctx context.Context) (err error) {
-	f.close()
-	f.clone, err = git.Open(ctx, f.options)
+	if f.clone != nil {
+		_ = f.clone.Close() // it was only read
+	}
+	f.clone, err = git.OpenClone(ctx, f.options)
 	return err
 }
 
 func (f *fleet) close() {
+	_ = f.writer.Close() // only temporary files are at stake
 	if f.clone != nil {
 		f.clone.Close()
 	}

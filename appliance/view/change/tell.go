@@ -24,7 +24,7 @@ const (
 
 // Teller tells of commits to one person.
 type Teller struct {
-	Repository *git.Repository
+	Repository *git.Store
 	History    *history.Index
 	// Tip is the branch's newest commit.
 	Tip string

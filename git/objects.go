@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 
 	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/storage"
 )
 
 // Limits of objects other than files. A folder entry takes about 40 bytes, so the tree limit is over 400,000 entries in one folder.
@@ -14,12 +16,57 @@ const (
 	maxTree   = 16 << 20
 )
 
-// object reads one object and checks its content against its name, so that nothing damaged on disk is ever believed. The caller holds r.mu.
-func (r *Repository) object(kind plumbing.ObjectType, h plumbing.Hash, limit int64) ([]byte, error) {
-	o, err := r.store.EncodedObject(kind, h)
-	if errors.Is(err, plumbing.ErrObjectNotFound) && r.reread() {
-		o, err = r.store.EncodedObject(kind, h)
+// Objects reads the commits and trees of a repository. It is safe for concurrent use.
+type Objects struct {
+	maxFile int64
+
+	mu      sync.Mutex // go-git's storage is not safe for concurrent use
+	store   storage.Storer
+	folders *folders
+	corrupt bool
+}
+
+func newObjects(store storage.Storer, maxFile int64) *Objects {
+	return &Objects{store: store, maxFile: maxFile, folders: newFolders()}
+}
+
+// Close closes the repository's files. The directory stays.
+func (r *Objects) Close() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if s, ok := r.store.(io.Closer); ok {
+		return s.Close()
 	}
+	return nil
+}
+
+// readable checks that a branch's tip and its root tree can be read. The caller holds r.mu.
+func (r *Objects) readable(tip plumbing.Hash) error {
+	root, err := r.rootOf(tip.String())
+	if errors.Is(err, ErrUnknownCommit) {
+		return r.damaged(err)
+	}
+	if err == nil {
+		_, err = r.entries(root)
+	}
+	return err
+}
+
+// reference is what a reference names; zero where there is none. The caller holds r.mu.
+func (r *Objects) reference(name plumbing.ReferenceName) (plumbing.Hash, error) {
+	ref, err := r.store.Reference(name)
+	if errors.Is(err, plumbing.ErrReferenceNotFound) {
+		return plumbing.ZeroHash, nil
+	}
+	if err != nil {
+		return plumbing.ZeroHash, fmt.Errorf("read %s: %w", name, err)
+	}
+	return ref.Hash(), nil
+}
+
+// object reads one object and checks its content against its name, so that nothing damaged on disk is ever believed. The caller holds r.mu.
+func (r *Objects) object(kind plumbing.ObjectType, h plumbing.Hash, limit int64) ([]byte, error) {
+	o, err := r.store.EncodedObject(kind, h)
 	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.Is(err, ErrTooLarge) {
 		return nil, err
 	}
@@ -51,7 +98,7 @@ func readAll(o plumbing.EncodedObject) (content []byte, err error) {
 }
 
 // needed is object for what must be there because something that is there names it.
-func (r *Repository) needed(kind plumbing.ObjectType, h plumbing.Hash, limit int64) ([]byte, error) {
+func (r *Objects) needed(kind plumbing.ObjectType, h plumbing.Hash, limit int64) ([]byte, error) {
 	content, err := r.object(kind, h, limit)
 	if errors.Is(err, plumbing.ErrObjectNotFound) {
 		return nil, r.damaged(fmt.Errorf("%s %s is missing", kind, h))
@@ -60,33 +107,9 @@ func (r *Repository) needed(kind plumbing.ObjectType, h plumbing.Hash, limit int
 }
 
 // damaged marks the clone, so that the next Fetch clones afresh.
-func (r *Repository) damaged(err error) error {
+func (r *Objects) damaged(err error) error {
 	r.corrupt = true
 	return fmt.Errorf("%w: %w", ErrCorrupt, err)
-}
-
-// put writes an object and returns its name. The caller holds r.mu.
-func (r *Repository) put(kind plumbing.ObjectType, content []byte) (plumbing.Hash, error) {
-	o := r.store.NewEncodedObject()
-	o.SetType(kind)
-	w, err := o.Writer()
-	if err != nil {
-		return plumbing.ZeroHash, fmt.Errorf("write %s: %w", kind, err)
-	}
-	if _, err := w.Write(content); err != nil {
-		return plumbing.ZeroHash, fmt.Errorf("write %s: %w", kind, err)
-	}
-	if err := w.Close(); err != nil {
-		return plumbing.ZeroHash, fmt.Errorf("write %s: %w", kind, err)
-	}
-	if r.store.HasEncodedObject(o.Hash()) == nil {
-		return o.Hash(), nil
-	}
-	h, err := r.store.SetEncodedObject(o)
-	if err != nil {
-		return plumbing.ZeroHash, fmt.Errorf("write %s: %w", kind, err)
-	}
-	return h, nil
 }
 
 // parseHash takes 40 hexadecimal digits and nothing else.
