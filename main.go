@@ -39,13 +39,13 @@ func main() {
 func command() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "kubehenge",
-		Short:         "Kubernetes clusters on your own Proxmox VE, described in Git",
+		Short:         "Manage Kubernetes clusters on Proxmox VE with Git",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
 	onLab := lab.Command()
 	onLab.AddCommand(bench.Command()) // it uses the lab, so that the lab cannot have it
-	get := &cobra.Command{Use: "get", Short: "List what there is"}
+	get := &cobra.Command{Use: "get", Short: "List clusters and volumes"}
 	get.AddCommand(cli.GetClusters(), volumes.Command())
 	root.AddCommand(bootstrap.Command(), proxmox.Command(), capmox.Command(), render.Command(), render.CheckCommand(), agent.Command(), corner.Command(), orphans.Command(), get, appliance.Command(), onLab)
 	root.AddCommand(cli.Commands()...)

@@ -62,12 +62,12 @@ func Command() *cobra.Command {
 	var o Options
 	cmd := &cobra.Command{
 		Use:   "agent",
-		Short: "Keep the management cluster as the repository describes it",
-		Long: `The agent fetches the repository, verifies and renders it, applies the clusters to the management
-cluster, and says in one sentence at each claim what is being waited for.
+		Short: "Run the agent that applies the repository to the management cluster",
+		Long: `The agent fetches, verifies and renders the repository, applies the clusters to the management cluster, and reports on
+each claim what the cluster is waiting for.
 
-It needs the management cluster's API, the repository (read only) and a Proxmox VE API token of its own. Secrets
-are read from files, never from flags or the environment, and read again whenever they are used.`,
+It needs the management cluster's API, read access to the repository, and its own Proxmox VE API token. Secrets are
+read from files on each use, never from flags or the environment.`,
 		Example: `  # inside the management cluster
   kubehenge agent --repository https://git.example.org/fleet.git --git-username agent \
     --git-password-file /etc/kubehenge/git/password --allowed-signers-file /etc/kubehenge/signers/allowed_signers \
@@ -96,34 +96,34 @@ are read from files, never from flags or the environment, and read again wheneve
 
 func (o *Options) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubeconfig of the management cluster; inside of it none is needed")
+	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubeconfig of the management cluster; not needed inside that cluster")
 	f.StringVar(&o.Repository, "repository", "", "URL or path of the repository that describes the clusters (required)")
 	f.StringVar(&o.Branch, "branch", "main", "branch to follow")
 	f.StringVar(&o.GitUsername, "git-username", "", "user name for the repository")
 	f.StringVar(&o.GitPasswordFile, "git-password-file", "", "file with the password or token for the repository")
-	f.StringVar(&o.GitCAFile, "git-ca-file", "", "PEM certificates that vouch for the repository's server (default: the system's)")
+	f.StringVar(&o.GitCAFile, "git-ca-file", "", "CA certificates (PEM) to trust for the Git server (default: system CAs)")
 	f.StringVar(&o.GitSSHKeyFile, "git-ssh-key-file", "", "private key in OpenSSH's format, without passphrase, for a repository over SSH")
 	f.StringVar(&o.GitKnownHostsFile, "git-known-hosts-file", "", "host keys that are accepted over SSH, as in ~/.ssh/known_hosts")
-	f.StringVar(&o.AllowedSignersFile, "allowed-signers-file", "", "OpenSSH allowed_signers file; with it a tip must be signed (default: unsigned commits are accepted)")
-	f.StringVar(&o.AcceptRewrite, "accept-rewrite", "", "commit to accept once though its history was rewritten")
-	f.DurationVar(&o.Poll, "poll", time.Minute, "time between two looks at the repository")
-	f.StringVar(&o.NotifyListen, "notify-listen", "", "address for signed nudges, such as 127.0.0.1:9292 (default: none)")
-	f.StringVar(&o.NotifyKeyFile, "notify-key-file", "", "file with the HMAC-SHA256 key of nudges, 16 bytes at least")
+	f.StringVar(&o.AllowedSignersFile, "allowed-signers-file", "", "OpenSSH allowed_signers file; requires the branch's newest commit to be signed (default: unsigned commits are accepted)")
+	f.StringVar(&o.AcceptRewrite, "accept-rewrite", "", "hash of a commit to accept once although its history was rewritten")
+	f.DurationVar(&o.Poll, "poll", time.Minute, "how often to fetch the repository")
+	f.StringVar(&o.NotifyListen, "notify-listen", "", "address for signed webhook notifications, such as 127.0.0.1:9292 (default: none)")
+	f.StringVar(&o.NotifyKeyFile, "notify-key-file", "", "file with the HMAC-SHA256 key for webhook notifications, at least 16 bytes")
 	f.StringVar(&o.ProxmoxURL, "proxmox-url", "", "URL of Proxmox VE, such as https://pve1.example.org:8006/api2/json (required)")
 	f.StringVar(&o.ProxmoxTokenID, "proxmox-token-id", "", "ID of the API token, user@realm!name (required)")
 	f.StringVar(&o.ProxmoxTokenFile, "proxmox-token-file", "", "file with the API token's secret (required)")
 	f.StringVar(&o.ProxmoxHATokenID, "proxmox-ha-token-id", "", "ID of the API token for the HA manager (default: none, and no HA)")
-	f.StringVar(&o.ProxmoxHATokenFile, "proxmox-ha-token-file", "", "file with that token's secret")
-	f.DurationVar(&o.VolumesEvery, "volumes-every", volumes.DefaultEvery, "time between two looks for released volumes in clusters")
-	f.StringVar(&o.ProxmoxCAFile, "proxmox-ca-file", "", "PEM certificates that vouch for Proxmox VE (default: the system's)")
+	f.StringVar(&o.ProxmoxHATokenFile, "proxmox-ha-token-file", "", "file with the HA token's secret")
+	f.DurationVar(&o.VolumesEvery, "volumes-every", volumes.DefaultEvery, "how often to look for released volumes")
+	f.StringVar(&o.ProxmoxCAFile, "proxmox-ca-file", "", "CA certificates (PEM) to trust for Proxmox VE (default: system CAs)")
 	o.Hooks.flags(f)
 	o.Gateway.flags(f)
 	f.BoolVar(&o.ScaleProviders, "scale-providers", false, "run the bootstrap and control-plane providers of a distribution only while a cluster uses it")
 	o.Corner.flags(f)
 	f.StringVar(&o.MetricsListen, "metrics-listen", "127.0.0.1:8080", "address for Prometheus; 0 for none")
 	f.StringVar(&o.HealthListen, "health-listen", "127.0.0.1:8081", "address for /healthz and /readyz; 0 for none")
-	f.BoolVar(&o.LeaderElect, "leader-elect", false, "let one of several agents work")
-	f.StringVar(&o.DataDir, "data-dir", "", "folder for the clone of the repository (default: in memory)")
+	f.BoolVar(&o.LeaderElect, "leader-elect", false, "elect a leader among several replicas")
+	f.StringVar(&o.DataDir, "data-dir", "", "directory for the clone of the repository (default: in memory)")
 	f.StringVar(&o.LogFormat, "log-format", "json", "json or text")
 }
 

@@ -31,8 +31,8 @@ const (
 
 func (o *CornerOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.URL, "cluster-proxmox-url", "", "URL of Proxmox VE as the clusters reach it (default: --proxmox-url)")
-	f.StringVar(&o.CAFile, "cluster-proxmox-ca-file", "", "PEM certificates that vouch for it in the clusters (default: --proxmox-ca-file)")
-	f.StringVar(&o.Region, "proxmox-region", corner.DefaultRegion, "what Proxmox VE is called in the clusters; part of every volume's name, so never change it")
+	f.StringVar(&o.CAFile, "cluster-proxmox-ca-file", "", "CA certificates (PEM) that clusters trust for Proxmox VE (default: --proxmox-ca-file)")
+	f.StringVar(&o.Region, "proxmox-region", corner.DefaultRegion, "region name of Proxmox VE in the clusters; part of every volume's name, so never change it")
 	f.DurationVar(&o.MaxAge, "token-max-age", defaultTokenAge, "age at which a cluster's Proxmox VE token is rotated; 0 for never")
 	f.DurationVar(&o.Grace, "token-grace", defaultTokenGrace, "how long the old token stays valid after the new one is in the cluster")
 }

@@ -22,7 +22,7 @@ type GatewayOptions struct {
 
 func (o *GatewayOptions) flags(f *pflag.FlagSet) {
 	f.StringVar(&o.Listen, "gateway-listen", "", "address at which the provider (capmox) reaches Proxmox VE through the agent, such as :9445 (default: none)")
-	f.StringVar(&o.CertDir, "gateway-cert-dir", "", "folder with tls.crt, tls.key and ca.crt for it; read again when they change (default: --hooks-cert-dir)")
+	f.StringVar(&o.CertDir, "gateway-cert-dir", "", "directory with the gateway's tls.crt, tls.key and ca.crt; reloaded on change (default: --hooks-cert-dir)")
 }
 
 func (o *Options) checkGateway() error {

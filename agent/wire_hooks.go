@@ -24,10 +24,10 @@ type HooksOptions struct {
 }
 
 func (o *HooksOptions) flags(f *pflag.FlagSet) {
-	f.StringVar(&o.Listen, "hooks-listen", "", "address for Cluster API's questions, such as :9444 (default: none; no cluster is built then)")
-	f.StringVar(&o.CertDir, "hooks-cert-dir", "", "folder with tls.crt, tls.key and ca.crt for them; read again when they change")
-	f.StringVar(&o.URL, "hooks-url", "", "https URL at which Cluster API reaches them, outside of the management cluster")
-	f.StringVar(&o.Service, "hooks-service", "", "namespace/name:port of the Service at which Cluster API reaches them, inside of it")
+	f.StringVar(&o.Listen, "hooks-listen", "", "address for Cluster API's runtime hooks, such as :9444 (default: none; no clusters are built without it)")
+	f.StringVar(&o.CertDir, "hooks-cert-dir", "", "directory with the hooks' tls.crt, tls.key and ca.crt; reloaded on change")
+	f.StringVar(&o.URL, "hooks-url", "", "https URL of the hooks, if the agent runs outside the management cluster")
+	f.StringVar(&o.Service, "hooks-service", "", "namespace/name:port of the hooks' Service, if the agent runs inside the management cluster")
 }
 
 func (o *HooksOptions) check() error {

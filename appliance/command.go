@@ -34,12 +34,14 @@ func Command() *cobra.Command {
 	var f flags
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Run the appliance: sign-in, commits and the Git server",
-		Long: `Serve signs people in with their Proxmox VE account, turns what they ask for into signed commits in their name, and serves the
-repository at /git/fleet.git, where every push is judged by the same rules. It makes its repository, its signing key and its audit log in the
-data folder at its first start, and prints the line that the agent's list of allowed signers needs.
+		Short: "Run the appliance: web page, API and Git server",
+		Long: `Serve signs users in with their Proxmox VE account, turns their changes into signed commits in their name, and serves
+the repository at /git/fleet.git, where the same checks apply to every push. At its first start it creates the
+repository, a signing key and the audit log in the data directory, and prints the line for the agent's allowed signers
+file.
 
-Browsers keep a session only over HTTPS. Without a certificate it listens on a loopback address alone, for a proxy that has one.`,
+Browsers keep a session only over HTTPS. Without a certificate, serve listens only on a loopback address, for use
+behind a TLS proxy.`,
 		Example: `  kubehenge serve --proxmox-url https://pve1.example.org:8006 --proxmox-ca-file /etc/kubehenge/pve-ca.pem \
     --data-dir /var/lib/kubehenge --listen :443 --tls-cert-file cert.pem --tls-key-file key.pem \
     --public-url https://kubehenge.example.org`,
@@ -55,17 +57,17 @@ func (f *flags) bind(cmd *cobra.Command) {
 	flag.StringVar(&f.listen, "listen", "127.0.0.1:8443", "address to listen on")
 	flag.StringVar(&f.certFile, "tls-cert-file", "", "certificate with its chain, in PEM; read again for each connection")
 	flag.StringVar(&f.keyFile, "tls-key-file", "", "the certificate's key, in PEM")
-	flag.StringVar(&f.options.PublicURL, "public-url", "", "where browsers reach the appliance, such as https://kubehenge.example.org")
-	flag.StringVar(&f.options.DataDir, "data-dir", "", "folder of the repository, the signing key and the audit log")
-	flag.DurationVar(&f.options.Lifetime, "session-lifetime", signin.DefaultLifetime, "when a session ends, however active it is")
+	flag.StringVar(&f.options.PublicURL, "public-url", "", "URL at which browsers reach the appliance, such as https://kubehenge.example.org")
+	flag.StringVar(&f.options.DataDir, "data-dir", "", "directory for the repository, the signing key and the audit log")
+	flag.DurationVar(&f.options.Lifetime, "session-lifetime", signin.DefaultLifetime, "maximum session lifetime, regardless of activity")
 	flag.StringVar(&f.options.ReaderTokenFile, "agent-token-file", "", "file with the token by which the agent reads the repository, as the user agent; at least 16 characters")
-	flag.StringVar(&f.kubeconfig, "kubeconfig", "", "kubeconfig of an account that may read the management cluster (default: the cluster that this runs in, or none)")
+	flag.StringVar(&f.kubeconfig, "kubeconfig", "", "kubeconfig with read access to the management cluster (default: the cluster that the appliance runs in, if any)")
 	flag.StringVar(&f.proxmoxURL, "proxmox-url", "", "Proxmox VE's address, such as https://pve1.example.org:8006")
-	flag.StringVar(&f.caFile, "proxmox-ca-file", "", "certificates in PEM that vouch for Proxmox VE (default: the system's)")
-	flag.StringVar(&f.tokenID, "proxmox-token-id", "", "the appliance's own API token, which may list pools and VNets; without it lists cost more calls")
-	flag.StringVar(&f.tokenFile, "proxmox-token-file", "", "file with that token's secret")
-	flag.StringArrayVar(&f.notifyURLs, "notify-url", nil, "where an agent takes nudges, once for each replica; none leaves them to their poll")
-	flag.StringVar(&f.notifyKeyFile, "notify-key-file", "", "file with the nudges' HMAC key")
+	flag.StringVar(&f.caFile, "proxmox-ca-file", "", "CA certificates (PEM) to trust for Proxmox VE (default: system CAs)")
+	flag.StringVar(&f.tokenID, "proxmox-token-id", "", "ID of the appliance's API token, which lists pools and VNets; without it, lists need more calls")
+	flag.StringVar(&f.tokenFile, "proxmox-token-file", "", "file with the API token's secret")
+	flag.StringArrayVar(&f.notifyURLs, "notify-url", nil, "notification URL of an agent; repeat for each replica (default: none, agents only poll)")
+	flag.StringVar(&f.notifyKeyFile, "notify-key-file", "", "file with the HMAC key for webhook notifications")
 	f.options.Mirror.bind(flag)
 	for _, name := range []string{"data-dir", "proxmox-url"} {
 		_ = cmd.MarkFlagRequired(name) // it is defined above

@@ -32,17 +32,17 @@ type MirrorOptions struct {
 
 // bind makes the mirror's flags.
 func (o *MirrorOptions) bind(flag *pflag.FlagSet) {
-	flag.StringVar(&o.URL, "mirror-url", "", "repository elsewhere to keep in step, such as git@git.example.org:infra/fleet.git; without user or token in an https URL")
-	flag.StringVar((*string)(&o.Direction), "mirror-direction", string(mirror.To), "to: push what came here; from: take what came there, where it passes the checks; both")
-	flag.DurationVar(&o.Interval, "mirror-interval", mirror.DefaultInterval, "how often the repository elsewhere is looked at; what comes here is pushed at once")
-	flag.StringVar(&o.Branch, "mirror-branch", "main", "the branch there")
+	flag.StringVar(&o.URL, "mirror-url", "", "URL of a repository to keep in sync, such as git@git.example.org:infra/fleet.git; an https URL must not contain a user or token")
+	flag.StringVar((*string)(&o.Direction), "mirror-direction", string(mirror.To), "to: push to the mirror; from: pull commits that pass the checks; both")
+	flag.DurationVar(&o.Interval, "mirror-interval", mirror.DefaultInterval, "how often to fetch the mirror; new commits are pushed to it at once")
+	flag.StringVar(&o.Branch, "mirror-branch", "main", "branch of the mirror")
 	flag.StringVar(&o.Username, "mirror-user", "git", "user for https; servers that take tokens ignore it")
 	flag.StringVar(&o.TokenFile, "mirror-token-file", "", "file with the password or token for https; read for each transfer")
-	flag.StringVar(&o.CAFile, "mirror-ca-file", "", "certificates in PEM that vouch for the server there (default: the system's)")
+	flag.StringVar(&o.CAFile, "mirror-ca-file", "", "CA certificates (PEM) to trust for the mirror (default: system CAs)")
 	flag.StringVar(&o.SSHKeyFile, "mirror-ssh-key-file", "", "private key for ssh, without passphrase; the program ssh is needed")
 	flag.StringVar(&o.KnownHostsFile, "mirror-known-hosts-file", "", "host keys that are accepted over ssh, as ssh-keyscan prints them")
-	flag.StringVar(&o.SignersFile, "mirror-allowed-signers-file", "", "OpenSSH allowed_signers file: each commit from there must be signed by one of them; this or --mirror-unsigned is needed for from and both")
-	flag.BoolVar(&o.Unsigned, "mirror-unsigned", false, "take commits from there that nobody signed: whoever may push there may change every cluster")
+	flag.StringVar(&o.SignersFile, "mirror-allowed-signers-file", "", "OpenSSH allowed_signers file with the keys that must sign each commit from the mirror; from and both need this or --mirror-unsigned")
+	flag.BoolVar(&o.Unsigned, "mirror-unsigned", false, "accept unsigned commits from the mirror: anyone who can push there can change every cluster")
 }
 
 // check says what is wrong with how commits from there are trusted.

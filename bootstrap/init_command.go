@@ -11,9 +11,9 @@ func Command() *cobra.Command {
 	var options Options
 	cmd := &cobra.Command{
 		Use:   "init DIR",
-		Short: "Write a new repository of clusters",
-		Long: `Init writes a repository into a folder: the classes of this release, and clusters/fleet.yaml to fill in. The folder is made, or is empty, or is a Git
-checkout; there only missing files are written and none is changed. Init runs no git.`,
+		Short: "Create the files of a new cluster repository",
+		Long: `Write the classes of this release and a clusters/fleet.yaml to fill in. The directory must be new, empty or a Git
+checkout. In a checkout, only missing files are written and none is changed. Init does not run git.`,
 		Example: `  kubehenge init fleet
   kubehenge init fleet --example      # with a first cluster, clusters/examples/hello
   cd fleet && kubehenge check && git init && git add . && git commit -m "Begin"`,

@@ -17,13 +17,13 @@ func Command() *cobra.Command {
 	var o Options
 	cmd := &cobra.Command{
 		Use:   "lab",
-		Short: "Run all of Kubehenge on this machine, with a simulated Proxmox VE",
-		Long: `Run all of Kubehenge on this machine: a simulated three-node Proxmox VE, a real Kubernetes control plane with
-the real Cluster API, what runs inside the simulated VMs, the appliance with its page and its Git repository, and the
-agent. It needs neither containers nor virtualisation nor root. All of it is on addresses of its own,
-127.<index>.0.0/16, and gone after Ctrl-C; the logs stay in the data folder until the next start.
+		Short: "Run Kubehenge on this machine with a simulated Proxmox VE",
+		Long: `Run Kubehenge on this machine: a simulated three-node Proxmox VE, a real Kubernetes control plane with Cluster API,
+the software inside the simulated VMs, the appliance with its web page and Git repository, and the agent. The lab
+needs no containers, virtualisation or root. It uses the addresses 127.<index>.0.0/16 and stops on Ctrl-C; the logs
+stay in the data directory until the next start.
 
-The first start builds the programs from their Go modules, which takes minutes; they are kept in the user's cache folder.`,
+The first start builds the programs from their Go modules, which takes minutes; they are kept in your cache directory.`,
 		Example: `  kubehenge lab                 # start, print where everything is, stay until Ctrl-C
   kubehenge lab demo            # the same, and bring up the example cluster
   kubehenge lab --index 11      # a second one beside it, on 127.11.0.0/16
@@ -47,19 +47,19 @@ The first start builds the programs from their Go modules, which takes minutes; 
 func (o *Options) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.IntVar(&o.Index, "index", DefaultIndex, "which lab: its addresses are 127.<index>.0.0/16")
-	f.StringVar(&o.DataDir, "data", "", "the lab's folder, emptied at each start (default ~/.local/state/kubehenge/lab-<index>)")
-	f.StringVar(&o.BinDir, "bin-dir", "", "folder of prebuilt programs, made by kubehenge lab build --output")
-	f.Float64Var(&o.Pace, "pace", defaultPace, "how long Proxmox VE's tasks take, as a share of what they take in life")
-	f.StringVar(&o.Own.URL, "proxmox", "", "put the machines on this Proxmox VE, such as https://pve1.example.org:8006, after kubehenge proxmox prepare (default: a simulated one)")
-	f.StringVar(&o.Own.CAFile, "proxmox-ca-file", "", "PEM certificates that vouch for it (default: the system's)")
+	f.StringVar(&o.DataDir, "data", "", "the lab's directory, emptied at each start (default ~/.local/state/kubehenge/lab-<index>)")
+	f.StringVar(&o.BinDir, "bin-dir", "", "directory of prebuilt programs from kubehenge lab build --output")
+	f.Float64Var(&o.Pace, "pace", defaultPace, "duration of Proxmox VE tasks, as a fraction of their real duration")
+	f.StringVar(&o.Own.URL, "proxmox", "", "create the VMs on this Proxmox VE, such as https://pve1.example.org:8006, after kubehenge proxmox prepare (default: a simulated one)")
+	f.StringVar(&o.Own.CAFile, "proxmox-ca-file", "", "CA certificates (PEM) to trust for Proxmox VE (default: system CAs)")
 	f.StringVar(&o.Own.SecretsDir, "proxmox-secrets", "", "directory of the tokens' secrets, as kubehenge proxmox prepare --out wrote it")
-	f.StringVar(&o.Own.FleetFile, "fleet", "", "fleet.yaml that describes it, with a network for the machines")
+	f.StringVar(&o.Own.FleetFile, "fleet", "", "fleet.yaml for --proxmox, with a network for the VMs")
 	f.StringVar(&o.Own.User, "proxmox-user", "", "account that makes the lab's first commit, such as root@pam (default: none, and no appliance)")
-	f.StringVar(&o.Own.PasswordFile, "proxmox-password-file", "", "file with its password")
-	f.StringVar(&o.ProxmoxVersion, "proxmox-version", "9.2", "version that the simulated Proxmox VE plays: 8.4, 9.2 or 9.2.31")
+	f.StringVar(&o.Own.PasswordFile, "proxmox-password-file", "", "file with the password of --proxmox-user")
+	f.StringVar(&o.ProxmoxVersion, "proxmox-version", "9.2", "Proxmox VE version to simulate: 8.4, 9.2 or 9.2.31")
 	f.StringVar((*string)(&o.Guests), "guests", string(AutoGuests), "what runs inside VMs: light (in memory), real (etcd and kube-apiserver in each control-plane VM), or auto (real when memory allows)")
 	f.StringVar(&o.Capmox, "capmox", "", "run this capmox in place of the stand-in")
-	f.StringVar(&o.CapmoxManifests, "capmox-manifests", "", "its manifests: a YAML file or a kustomization's folder")
+	f.StringVar(&o.CapmoxManifests, "capmox-manifests", "", "manifests for --capmox: a YAML file or a kustomization directory")
 	f.IntVar(&o.Agents, "agents", 1, "how many replicas of the agent run")
 	f.StringArrayVar(&o.AgentArgs, "agent-arg", nil, "an argument for the agent; may be repeated")
 	f.BoolVar(&o.WithoutAppliance, "without-appliance", false, "start no appliance, and serve the repository without any check of pushes")
@@ -83,7 +83,7 @@ func buildCommand() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&output, "output", "", "copy programs and manifests to this folder")
+	cmd.Flags().StringVar(&output, "output", "", "copy programs and manifests to this directory")
 	return cmd
 }
 

@@ -31,9 +31,9 @@ func demoCommand() *cobra.Command {
 	var o Options
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Start the lab and bring up the example cluster",
-		Long: `Start the lab, commit the example cluster clusters/examples/hello to its repository, show the steps of its coming
-up until it is Running, and stay until Ctrl-C.`,
+		Short: "Start the lab and create the example cluster",
+		Long: `Start the lab, commit the example cluster clusters/examples/hello, and show its progress until it is Running. The lab
+keeps running until Ctrl-C.`,
 		Example: "  kubehenge lab demo",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -19,10 +19,10 @@ func Command() *cobra.Command {
 	var options renderOptions
 	cmd := &cobra.Command{
 		Use:   "render [PATH...]",
-		Short: "Print the objects that overlays render to",
-		Long: `Render prints the objects that the overlays at or below the given paths render to; without a path, all of the repository.
-It needs nothing but the files: no network, no cluster, no Proxmox VE. Problems go to standard error, one a line, and make it end with code 1;
-overlays without problems are printed all the same.`,
+		Short: "Render overlays to Kubernetes objects",
+		Long: `Print the objects of the overlays at or below the given paths, or of the whole repository. Render needs only the
+files: no network, cluster or Proxmox VE. Errors go to standard error, one per line, and the exit code is then 1;
+valid overlays are still printed.`,
 		Example: `  kubehenge render                            # everything
   kubehenge render ~/fleet                    # the same, from anywhere
   kubehenge render clusters/team-a/shop       # one cluster
@@ -30,7 +30,7 @@ overlays without problems are printed all the same.`,
   kubehenge render --classes | kubectl apply -f -`,
 		RunE: func(cmd *cobra.Command, args []string) error { return options.run(cmd, args) },
 	}
-	cmd.Flags().StringVarP(&options.repository, "repository", "C", "", "the repository's folder (default: the nearest folder upwards from PATH that holds clusters/)")
+	cmd.Flags().StringVarP(&options.repository, "repository", "C", "", "repository directory (default: PATH or its closest parent directory with clusters/)")
 	cmd.Flags().StringVarP(&options.output, "output", "o", "yaml", "yaml or json")
 	cmd.Flags().BoolVar(&options.classes, "classes", false, "print the classes that the overlays use, before them")
 	return cmd

@@ -21,11 +21,14 @@ func CheckCommand() *cobra.Command {
 	var options checkOptions
 	cmd := &cobra.Command{
 		Use:   "check [PATH...]",
-		Short: "Check the repository, and what a change does to clusters that run",
-		Long: `Check renders every overlay and tells each problem on one line, with file and line. It needs nothing but the files. PATH is the repository, or what is
-looked at in it; without one it is all of the repository here. What can be taken and yet should be known is told as a note.
-With --base it also judges the change since a commit: what stays after creation, versions, claims that vanish, and addresses that are taken from
-under clusters. It ends with code 1 when there is a problem. What only the running clusters can tell, the agent checks again.`,
+		Short: "Validate the repository, and what a change would do to existing clusters",
+		Long: `Render every overlay and report each error on one line, with file and line number. Check needs only the files. PATH is
+the repository or a part of it (default: the whole current repository). Notes point out what is valid but worth
+knowing.
+
+With --base, also validate the change since a commit: fields that cannot be changed later, versions, removed claims,
+and removed addresses that clusters use. Exits with 1 if there is an error. The agent checks again what depends on the
+running clusters.`,
 		Example: `  kubehenge check
   kubehenge check ~/fleet
   kubehenge check clusters/team-a             # what concerns these clusters
@@ -33,8 +36,8 @@ under clusters. It ends with code 1 when there is a problem. What only the runni
   kubehenge check ~/fleet -o json`,
 		RunE: func(cmd *cobra.Command, args []string) error { return options.run(cmd, args) },
 	}
-	cmd.Flags().StringVarP(&options.repository, "repository", "C", "", "the repository's folder (default: the nearest folder upwards from PATH that holds clusters/)")
-	cmd.Flags().StringVar(&options.base, "base", "", "a Git revision to judge the change against, such as origin/main or HEAD~1")
+	cmd.Flags().StringVarP(&options.repository, "repository", "C", "", "repository directory (default: PATH or its closest parent directory with clusters/)")
+	cmd.Flags().StringVar(&options.base, "base", "", "also validate the change since this Git revision, such as origin/main or HEAD~1")
 	cmd.Flags().StringVarP(&options.output, "output", "o", "text", "text or json")
 	return cmd
 }

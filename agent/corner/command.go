@@ -22,10 +22,10 @@ func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate NAMESPACE/CLUSTER",
 		Short: "Rotate a cluster's Proxmox VE token",
-		Long: `The agent makes a second token for the cluster, hands it over, and deletes the former one once the new one has been
-in the cluster for a while (--token-grace of the agent). The cluster is never without a token that works.
+		Long: `The agent creates a second token, delivers it to the cluster, and deletes the old token after a grace period (the
+agent's --token-grace). The cluster always has a valid token.
 
-Tokens are rotated by age as well (--token-max-age of the agent).`,
+Tokens are also rotated by age (the agent's --token-max-age).`,
 		Example: `  kubehenge rotate team-a/shop
   kubectl -n team-a events --for clusterclaim/shop --watch`,
 		Args: cobra.ExactArgs(1),

@@ -37,13 +37,12 @@ func Command() *cobra.Command {
 	var kubeconfig, confirm string
 	cmd := &cobra.Command{
 		Use:   "gc [NAMESPACE/CLUSTER]",
-		Short: "List orphaned VMs, and have those of a cluster deleted",
-		Long: `A VM that was made for a cluster, is in its pool and belongs to none of its machines is orphaned: a clone or a deletion
-went wrong, or somebody restored a backup. The agent lists it at the claim after five minutes, and deletes nothing by
-itself.
+		Short: "List orphaned VMs and delete them",
+		Long: `A VM is orphaned if it was created for a cluster and is in its pool, but has no Machine: a clone or deletion failed,
+or a backup was restored. The agent reports it on the claim after five minutes and never deletes it automatically.
 
-Without an argument, gc lists such VMs of all clusters. With a cluster, it shows them, asks, and has the agent take
-them out of HA, stop and delete them with their disks: those that were shown and no others.`,
+Without an argument, gc lists the orphaned VMs of all clusters. With a cluster, it lists that cluster's and asks for
+confirmation. The agent then removes exactly the listed VMs from HA, stops them, and deletes them with their disks.`,
 		Example: `  kubehenge gc
   kubehenge gc team-a/shop
   kubehenge gc team-a/shop --confirm 20013,20014`,
@@ -61,7 +60,7 @@ them out of HA, stop and delete them with their disks: those that were shown and
 		},
 	}
 	cmd.Flags().StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig of the management cluster (default: $KUBECONFIG, ~/.kube/config)")
-	cmd.Flags().StringVar(&confirm, "confirm", "", "VMIDs of the VMs to remove, comma-separated; exactly those that are listed (default: ask)")
+	cmd.Flags().StringVar(&confirm, "confirm", "", "comma-separated VMIDs to delete; must match the list exactly (default: prompt)")
 	return cmd
 }
 

@@ -27,11 +27,11 @@ func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "volumes NAMESPACE/CLUSTER",
 		Short: "List the Proxmox VE volumes that are deleted with a cluster",
-		Long: `List the volumes that a cluster has in Proxmox VE: what would be deleted with it. Which PersistentVolume each is,
-and which claim it is bound to, is told where the cluster answers.
+		Long: `List the Proxmox VE volumes that would be deleted with a cluster. If the cluster is reachable, each is shown with its
+PersistentVolume and PersistentVolumeClaim.
 
-It needs to read the cluster's claim and its Secrets in the management cluster. Proxmox VE is asked with the cluster's
-own token, which sees no volumes but these.`,
+You need read access to the cluster's claim and Secrets in the management cluster. The command calls Proxmox VE with
+the cluster's own token, which sees only these volumes.`,
 		Example: `  kubehenge get volumes team-a/shop
   kubehenge get volumes team-a/shop -o json --kubeconfig management.kubeconfig`,
 		Args: cobra.ExactArgs(1),
@@ -54,7 +54,7 @@ own token, which sees no volumes but these.`,
 	f := cmd.Flags()
 	f.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig of the management cluster (default: as kubectl finds it)")
 	f.StringVar(&o.proxmoxURL, "proxmox-url", "", "URL of Proxmox VE (default: as the cluster itself reaches it)")
-	f.StringVar(&o.proxmoxCAFile, "proxmox-ca-file", "", "PEM certificates that vouch for Proxmox VE (default: those that the cluster has, else the system's)")
+	f.StringVar(&o.proxmoxCAFile, "proxmox-ca-file", "", "CA certificates (PEM) to trust for Proxmox VE (default: the cluster's, else system CAs)")
 	f.StringVarP(&o.output, "output", "o", "table", "table, json or yaml")
 	return cmd
 }

@@ -32,8 +32,8 @@ func scale(t *terms) *cobra.Command {
 	var pool string
 	cmd := &cobra.Command{
 		Use:   "scale NAMESPACE/NAME NUMBER",
-		Short: "Change the number of a cluster's nodes",
-		Long: `Change the number of a cluster's workers; with --pool, of one worker pool, and with --pool control-plane, of the control plane.
+		Short: "Scale the control plane or workers of a cluster",
+		Long: `Set the number of a cluster's workers. Use --pool for one worker pool, or --pool control-plane for the control plane.
 The change is a commit in your name.`,
 		Example: `  kubehenge scale team-a/shop 5
   kubehenge scale team-a/shop 3 --pool control-plane --wait
@@ -69,9 +69,11 @@ func upgrade(t *terms) *cobra.Command {
 	var w waiting
 	cmd := &cobra.Command{
 		Use:   "upgrade NAMESPACE/NAME VERSION",
-		Short: "Upgrade a cluster's Kubernetes",
-		Long: `Upgrade a cluster to a Kubernetes version. Its nodes are replaced one after another. There is no way back to an older version.
-kubehenge get clusters NAMESPACE/NAME -o json lists under "upgrades" to which it can go. The change is a commit in your name.`,
+		Short: "Upgrade the Kubernetes version of a cluster",
+		Long: `Upgrade a cluster to a Kubernetes version. Its nodes are replaced one at a time. Downgrades are not possible. The
+change is a commit in your name.
+
+kubehenge get clusters NAMESPACE/NAME -o json lists the available versions under "upgrades".`,
 		Example: `  kubehenge upgrade team-a/shop v1.36.4
   kubehenge upgrade team-a/shop v1.36.4 --wait`,
 		Args: args(2, 2),
@@ -102,8 +104,8 @@ func remove(t *terms) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete NAMESPACE/NAME",
 		Short: "Delete a cluster with its VMs and volumes",
-		Long: `Delete a cluster: its VMs, and the volumes that it made. There is no way back. You are asked to type the cluster's name, unless --yes
-is given. The deletion is a commit in your name.`,
+		Long: `Delete a cluster with its VMs and volumes. This cannot be undone. Confirm by typing the cluster's name, or pass --yes.
+The deletion is a commit in your name.`,
 		Example: `  kubehenge delete team-a/shop
   kubehenge delete team-a/shop --yes --wait`,
 		Args: args(1, 1),
@@ -124,7 +126,7 @@ is given. The deletion is a commit in your name.`,
 			return t.done(cmd, c, id, r, w, isGone)
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "skip the confirmation prompt")
 	w.flags(cmd)
 	t.outputFlag(cmd)
 	return cmd
@@ -161,8 +163,8 @@ func kubeconfig(t *terms) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "kubeconfig NAMESPACE/NAME",
 		Short: "Get a cluster's kubeconfig",
-		Long: `Get the administrator's kubeconfig of a cluster. It gives all rights in the cluster to whoever has it; that you got it is recorded.
-With --file it is written to a file that only you may read, and not printed.`,
+		Long: `Get the administrator's kubeconfig of a cluster. Anyone who has it can administer the cluster. The download is
+recorded in the audit log. With --file, it is written to a file that only you can read instead of being printed.`,
 		Example: `  kubehenge kubeconfig team-a/shop --file shop.kubeconfig
   kubectl --kubeconfig shop.kubeconfig get nodes`,
 		Args: args(1, 1),
@@ -178,7 +180,7 @@ With --file it is written to a file that only you may read, and not printed.`,
 			return hand(cmd.OutOrStdout(), file, content)
 		},
 	}
-	cmd.Flags().StringVarP(&file, "file", "f", "", "file to write it to (default: it is printed)")
+	cmd.Flags().StringVarP(&file, "file", "f", "", "file to write the kubeconfig to (default: standard output)")
 	return cmd
 }
 

@@ -40,7 +40,7 @@ func commands(t *terms) []*cobra.Command {
 func GetClusters() *cobra.Command { return getClusters(&terms{now: time.Now}) }
 
 func (t *terms) sessionFlag(c *cobra.Command) {
-	c.Flags().StringVar(&t.sessionFile, "session-file", "", "file that keeps the session (default: kubehenge/session.json in your folder for settings)")
+	c.Flags().StringVar(&t.sessionFile, "session-file", "", "session file (default: kubehenge/session.json in your configuration directory)")
 }
 
 func (t *terms) outputFlag(c *cobra.Command) {

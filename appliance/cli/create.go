@@ -32,8 +32,8 @@ func create(t *terms) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create NAMESPACE/NAME",
 		Short: "Create a cluster",
-		Long: `Create a cluster: the appliance commits its claim in your name, and the agent makes it. What you leave out is chosen where there is
-no choice: the only class, the only network, the newest version with a template, and the next free endpoint.`,
+		Long: `Create a cluster: the appliance commits its claim in your name, and the agent applies it. Options you omit are chosen
+for you: the only class, the only network, the newest version with a VM template, and the next free endpoint.`,
 		Example: `  kubehenge create team-a/shop --wait
   kubehenge create team-a/shop --version v1.36.3 --control-plane 3 --workers 2 --worker-size medium
   kubehenge create team-a/shop --file claim.yaml --dry-run`,
@@ -41,18 +41,18 @@ no choice: the only class, the only network, the newest version with a template,
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, t, args[0]) },
 	}
 	f := cmd.Flags()
-	f.StringVarP(&o.file, "file", "f", "", "claim to begin with, as it stands in the repository; other flags change it")
+	f.StringVarP(&o.file, "file", "f", "", "claim file to start from; other flags override it")
 	f.StringVar(&o.spec.Class, "class", "", "class, such as kubeadm-1")
 	f.StringVar(&o.spec.Version, "version", "", "Kubernetes version, such as v1.36.3")
-	f.StringVar(&o.spec.Network, "network", "", "network of the Fleet")
+	f.StringVar(&o.spec.Network, "network", "", "network from fleet.yaml")
 	f.StringVar(&o.spec.Endpoint, "endpoint", "", "address of the control plane (default: the network's next free one)")
-	f.StringVar(&o.spec.Storage, "storage", "", "storage of the VMs' disks (default: the Fleet's first)")
-	f.StringSliceVar(&o.spec.Nodes, "nodes", nil, "Proxmox VE nodes on which its VMs may be (default: the Fleet's)")
+	f.StringVar(&o.spec.Storage, "storage", "", "storage for the VMs' disks (default: the first in fleet.yaml)")
+	f.StringSliceVar(&o.spec.Nodes, "nodes", nil, "Proxmox VE nodes that can run the VMs (default: those in fleet.yaml)")
 	f.Int32Var(&o.controls, "control-plane", 1, "number of control-plane nodes: 1, 3 or 5")
-	f.StringVar(&o.size, "size", "", "size of the control-plane nodes (default: the Fleet's first)")
+	f.StringVar(&o.size, "size", "", "size of the control-plane nodes (default: the first in fleet.yaml)")
 	f.Int32Var(&o.workers, "workers", 1, "number of workers")
 	f.StringVar(&o.workerSize, "worker-size", "", "size of the workers (default: that of the control plane)")
-	f.BoolVar(&o.dryRun, "dry-run", false, "print the claim that would be committed, and commit nothing")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the claim without committing it")
 	o.flags(cmd)
 	t.outputFlag(cmd)
 	return cmd

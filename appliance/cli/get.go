@@ -17,10 +17,10 @@ func getClusters(t *terms) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "clusters [NAMESPACE/NAME]",
 		Aliases: []string{"cluster"},
-		Short:   "List the clusters that you may see, or show one with its nodes",
-		Long: `List the clusters that you may see: what Git wants of them, and what they are. With a name, one cluster and its nodes.
+		Short:   "List clusters, or show one cluster with its nodes",
+		Long: `List the clusters you can see, with their desired and current state. With a name, show one cluster and its nodes.
 
-It asks the appliance; kubehenge login signs you in.`,
+Requires kubehenge login.`,
 		Example: `  kubehenge get clusters
   kubehenge get clusters team-a/shop
   kubehenge get clusters -o json`,

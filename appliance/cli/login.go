@@ -25,10 +25,10 @@ func login(t *terms) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "login URL",
 		Short: "Sign in to the appliance with your Proxmox VE account",
-		Long: `Sign in to the appliance with your Proxmox VE account. The password is asked for at the terminal, and a second factor where the
-account has one. The session is kept in a file that only you may read, until it ends; the password is kept nowhere.
+		Long: `Sign in to the appliance with your Proxmox VE account. You are prompted for the password, and for a second factor if
+the account has one. The session is stored in a file that only you can read until it ends; the password is not stored.
 
-An account of an OpenID realm signs in with a browser only.`,
+Accounts of OpenID realms can sign in only with a browser.`,
 		Example: `  kubehenge login https://kubehenge.example.org
   kubehenge login https://kubehenge.example.org --user alice@pve --password-file ~/.secrets/pve --ca-file ca.pem
   kubehenge login https://kubehenge.example.org --user alice@pve --password-file ~/.secrets/pve --code-file <(oathtool --totp -b @totp-secret)`,
@@ -36,9 +36,9 @@ An account of an OpenID realm signs in with a browser only.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return s.run(cmd, t, args[0]) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.user, "user", "", "user to sign in as, such as alice@pve (default: it is asked for)")
-	f.StringVar(&s.passwordFile, "password-file", "", "file with the password (default: it is asked for)")
-	f.StringVar(&s.caFile, "ca-file", "", "certificates in PEM that vouch for the appliance (default: the system's)")
+	f.StringVar(&s.user, "user", "", "user to sign in as, such as alice@pve (default: prompt)")
+	f.StringVar(&s.passwordFile, "password-file", "", "file with the password (default: prompt)")
+	f.StringVar(&s.caFile, "ca-file", "", "CA certificates (PEM) to trust for the appliance (default: system CAs)")
 	f.StringVar(&s.factor, "factor", "", "second factor to use where there are several: totp, yubico or recovery")
 	f.StringVar(&s.codeFile, "code-file", "", "file with the code of the second factor (default: prompt)")
 	return cmd
@@ -148,8 +148,8 @@ func (s *signIn) choose(open wire.Factors) (string, error) {
 func logout(t *terms) *cobra.Command {
 	return &cobra.Command{
 		Use:     "logout",
-		Short:   "End the session with the appliance",
-		Long:    "End the session with the appliance and forget it. Without a session nothing happens.",
+		Short:   "Sign out of the appliance",
+		Long:    `Sign out of the appliance and delete the stored session. Does nothing if you are not signed in.`,
 		Example: "  kubehenge logout",
 		Args:    args(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

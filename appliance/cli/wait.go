@@ -30,8 +30,8 @@ type waiting struct {
 }
 
 func (w *waiting) flags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&w.wait, "wait", false, "wait until it is done, and say how far it is")
-	cmd.Flags().DurationVar(&w.timeout, "timeout", 30*time.Minute, "how long to wait; the commit stands however long it takes")
+	cmd.Flags().BoolVar(&w.wait, "wait", false, "wait for completion and show progress")
+	cmd.Flags().DurationVar(&w.timeout, "timeout", 30*time.Minute, "maximum time to wait; the commit is kept in any case")
 }
 
 // finished tells whether what was begun is done. A nil cluster is one that is gone.

@@ -21,8 +21,9 @@ func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "capmox",
 		Short: "Patch and check the Cluster API provider for Proxmox VE (capmox)",
-		Long: `As released, capmox refuses every change of a cluster's machines: another Kubernetes version, another size. Two patches of what is installed with
-it put that right; none of its program is changed. Whoever installs or updates capmox takes them out, and puts them in again with these commands.`,
+		Long: `As released, capmox rejects every change to a cluster's VMs, such as another Kubernetes version or size. Patches to
+its manifests fix that and route its calls through the agent's gateway; its program is not changed. Installing or
+updating capmox removes the patches: add them again with these commands.`,
 		Args: cobra.NoArgs,
 	}
 	cmd.AddCommand(patchCommand(), checkCommand())
@@ -34,8 +35,8 @@ func patchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "patch",
 		Short: "Patch the installed capmox, or its manifests before they are applied",
-		Long: `Patch puts into the capmox of a management cluster what it lacks, and says what that was. It may be run at any time. With --file it reads manifests
-instead and writes them patched to standard output.`,
+		Long: `Add the missing patches to the capmox of a management cluster, and list them. Safe to run at any time. With --file,
+read manifests instead and write the patched manifests to standard output.`,
 		Example: `  kubehenge capmox patch
   clusterctl generate provider --infrastructure proxmox | kubehenge capmox patch --file - | kubectl apply --server-side -f -`,
 		Args: cobra.NoArgs,

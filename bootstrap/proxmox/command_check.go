@@ -22,13 +22,14 @@ func checkCommand(ask asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check",
 		Short: "Check the setup of Proxmox VE",
-		Long: `Check compares Proxmox VE with what clusters/fleet.yaml names and Kubehenge needs, and changes nothing. It names what is missing, what is too much
-(privileges that a role of ours should not have, ACL entries of our users elsewhere, tokens without privilege separation), and everything that would stop
-a cluster: offline nodes, clocks, networks, storages, VM templates, datacenter options, VMIDs that are in use, high availability. Each finding has the
-command that helps. It exits with 1 when there is a finding; advice is no finding.
+		Long: `Compare Proxmox VE with clusters/fleet.yaml and with what Kubehenge needs, without changing anything. Check reports
+what is missing, excess permissions (extra privileges in Kubehenge's roles, extra ACL entries of its users, tokens
+without privilege separation), and everything that would stop a cluster: offline nodes, clocks, networks, storages, VM
+templates, datacenter options, VMIDs in use, high availability. Each finding comes with the command that fixes it.
+Exits with 1 if there is a finding; advice does not count.
 
-Sign in as an administrator, or as a user with the role PVEAuditor on /. What the user cannot see is not judged, and check says so. With --secrets and no
-user, each token of that directory is asked what it can do itself, and permissions alone are checked.`,
+Sign in as an administrator, or as a user with the role PVEAuditor on /. What the user cannot see is reported as not
+checked. With --secrets and no user, check signs in with each token in that directory and compares its permissions.`,
 		Example: `  kubehenge proxmox check --url https://pve1.example.org:8006 --ca-file pve-root-ca.pem
   kubehenge proxmox check --url https://pve1.example.org:8006 --ca-file pve-root-ca.pem --secrets ~/kubehenge-secrets   # as the tokens themselves
   kubehenge proxmox check --url https://pve1.example.org:8006 --token-id root@pam!setup --token-file setup.token -o json`,

@@ -25,13 +25,14 @@ func prepareCommand(ask asker) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prepare",
 		Short: "Create roles, pools, users, tokens and permissions",
-		Long: `Prepare makes in Proxmox VE what Kubehenge needs there: roles, the group of the clusters' users, the pools, the users of the agent, of the appliance, of the
-provider and (with proxmox.ha) of HA, their tokens and their rights, for the pools, storages and networks that clusters/fleet.yaml names. Storages are
-not made; the one for ISOs has to be there. It does what is missing and no more, and may be run again at any time, also after it was interrupted.
+		Long: `Create what Kubehenge needs in Proxmox VE for the pools, storages and networks in clusters/fleet.yaml: roles, pools,
+the group of the clusters' users, and users, tokens and permissions for the agent, the appliance, the provider and
+(with proxmox.ha) HA. Storages are not created; the ISO storage must exist. Prepare adds only what is missing and is
+safe to run again, also after an interruption.
 
-An administrator signs in: by a password that is asked for without showing it, or is read from a file, with a second factor where Proxmox VE wants one;
-or by an administrator's API token. The secrets of the tokens that are made are written to files in the folder --out, which only you can read, and
-nowhere else. At the end it checks everything as kubehenge proxmox check does.`,
+Sign in as an administrator, with an API token or with a password (from a hidden prompt or a file) and a second factor
+if required. The secrets of new tokens are written only to files in the --out directory, which only you can read. At
+the end, prepare runs the checks of kubehenge proxmox check.`,
 		Example: `  kubehenge proxmox prepare --url https://pve1.example.org:8006 --ca-file pve-root-ca.pem --out ~/kubehenge-secrets --dry-run
   kubehenge proxmox prepare --url https://pve1.example.org:8006 --ca-file pve-root-ca.pem --out ~/kubehenge-secrets
   kubehenge proxmox prepare --url https://pve1.example.org:8006 --token-id root@pam!setup --token-file setup.token --out ~/kubehenge-secrets
@@ -40,7 +41,7 @@ nowhere else. At the end it checks everything as kubehenge proxmox check does.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.whole(o.run(cmd, ask)) },
 	}
 	o.register(cmd)
-	cmd.Flags().StringVar(&o.out, "out", "", "folder for the tokens' secrets, outside of any Git repository")
+	cmd.Flags().StringVar(&o.out, "out", "", "directory for the tokens' secrets, outside any Git repository")
 	cmd.Flags().StringSliceVar(&o.renew, "renew", nil, "replace these tokens: agent, appliance, ha, provider")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show what would be done, and change nothing")
 	return cmd

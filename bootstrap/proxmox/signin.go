@@ -27,7 +27,7 @@ func (s *signIn) register(cmd *cobra.Command) {
 	f.StringVar(&s.user, "user", "root@pam", "user to sign in as")
 	f.StringVar(&s.passwordFile, "password-file", "", "file with the user's password (default: prompt)")
 	f.StringVar(&s.tokenID, "token-id", "", "API token to sign in with, instead of a password")
-	f.StringVar(&s.tokenFile, "token-file", "", "file with that token's secret")
+	f.StringVar(&s.tokenFile, "token-file", "", "file with the API token's secret")
 }
 
 // given tells whether somebody said who they are.

@@ -70,5 +70,5 @@ func (o *Options) addFlags(cmd *cobra.Command, output *string) {
 	f.StringSliceVar(&o.Parts, "parts", Parts(), "what to measure")
 	f.StringVar(&o.Kubehenge, "program", "", "measure the agent and appliance of this kubehenge binary (default: the running one)")
 	f.IntVar(&o.Index, "index", DefaultIndex, "which lab: its addresses are 127.<index>.0.0/16")
-	f.StringVar(&o.DataDir, "data", "", "the lab's folder, emptied at each start (default ~/.local/state/kubehenge/lab-<index>)")
+	f.StringVar(&o.DataDir, "data", "", "the lab's directory, emptied at each start (default ~/.local/state/kubehenge/lab-<index>)")
 }

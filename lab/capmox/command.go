@@ -29,7 +29,7 @@ func Command() *cobra.Command {
 	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "the management cluster's kubeconfig")
 	f.StringVar(&o.WebhookHost, "webhook-host", "127.0.0.1", "address the webhooks listen on")
 	f.IntVar(&o.WebhookPort, "webhook-port", 9443, "port the webhooks listen on")
-	f.StringVar(&o.WebhookCertDir, "webhook-cert-dir", "", "folder with tls.crt and tls.key; without it there are no webhooks")
+	f.StringVar(&o.WebhookCertDir, "webhook-cert-dir", "", "directory with tls.crt and tls.key (default: none, and no webhooks)")
 	f.StringVar(&o.HealthAddr, "health-probe-bind-address", "", "host:port of /healthz and /readyz")
 	f.StringVar(&o.ProxmoxRoots, "proxmox-root-cert-file", "", "certificates to trust besides the system's")
 	f.Float64Var((*float64)(&o.Pace), "pace", 1, "multiplies all waits; 1 is capmox's own pace")

@@ -35,9 +35,9 @@ func Command() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.inventory, "inventory", "lab", "what to simulate: the name of a ready inventory, or a file")
+	flags.StringVar(&f.inventory, "inventory", "lab", "name of a built-in inventory, or an inventory file")
 	flags.StringVar(&f.listen, "listen", "127.0.0.1:8006", "address to serve at")
-	flags.StringVar(&f.profile, "profile", "lifelike", "how long things take: lifelike, brisk or instant")
+	flags.StringVar(&f.profile, "profile", "lifelike", "simulation speed: lifelike, brisk or instant")
 	flags.StringVar(&f.version, "version", core.DefaultRelease, "version of Proxmox VE: "+strings.Join(core.ReleaseNames(), ", "))
 	flags.StringVar(&f.ca, "ca-file", "", "write the certificate authority to this file")
 	flags.StringVar(&f.save, "save", "", "write the state to this inventory file at the end")

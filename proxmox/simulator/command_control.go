@@ -46,15 +46,15 @@ func control(ctx context.Context, url, method, path string, body io.Reader) ([]b
 // FaultCommand is "fault", for the simulator at url unless told otherwise.
 func FaultCommand(at string) *cobra.Command {
 	var url string
-	cmd := &cobra.Command{Use: "fault", Short: "Let calls and tasks of a running simulator fail"}
+	cmd := &cobra.Command{Use: "fault", Short: "Inject faults into a running simulator"}
 	cmd.PersistentFlags().StringVar(&url, "url", at, "address of the simulator")
 	cmd.AddCommand(addFaultCommand(&url), effectCommand(&url),
-		&cobra.Command{Use: "list", Short: "Show the faults in force", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+		&cobra.Command{Use: "list", Short: "List the active faults", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			data, err := control(cmd.Context(), url, http.MethodGet, "faults", nil)
 			_, _ = cmd.OutOrStdout().Write(data)
 			return err
 		}},
-		&cobra.Command{Use: "clear", Short: "Take all faults away", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+		&cobra.Command{Use: "clear", Short: "Remove all faults", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := control(cmd.Context(), url, http.MethodDelete, "faults", nil)
 			return err
 		}},
@@ -85,19 +85,19 @@ func addFaultCommand(url *string) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.Who, "who", "", "user or token ID; default anybody")
+	flags.StringVar(&f.Who, "who", "", "user or token ID (default: any)")
 	flags.StringVar(&f.Method, "method", "", "GET, POST, PUT or DELETE; default all")
 	flags.StringVar(&f.Path, "path", "", "regular expression over the path below /api2/json")
-	flags.IntVar(&f.Skip, "skip", 0, "let that many matching calls pass first")
-	flags.IntVar(&f.Times, "times", 0, "let that many matching calls fail; 0: all")
-	flags.DurationVar(&f.Delay, "delay", 0, "answer later")
-	flags.IntVar(&f.Status, "status", 0, "answer with this status")
-	flags.StringVar(&f.Reason, "reason", "", "and this reason phrase")
-	flags.StringVar(&f.Body, "body", "", "and this body")
+	flags.IntVar(&f.Skip, "skip", 0, "number of matching calls to let pass first")
+	flags.IntVar(&f.Times, "times", 0, "number of matching calls to fail; 0 for all")
+	flags.DurationVar(&f.Delay, "delay", 0, "delay the response")
+	flags.IntVar(&f.Status, "status", 0, "HTTP status of the response")
+	flags.StringVar(&f.Reason, "reason", "", "reason phrase of the response")
+	flags.StringVar(&f.Body, "body", "", "body of the response")
 	flags.BoolVar(&f.Reset, "reset", false, "close the connection without an answer")
-	flags.BoolVar(&f.LockTimeout, "lock-timeout", false, "let the call, or its task, wait in vain for a lock")
-	flags.StringVar(&f.Effect, "effect", "", "let something happen to the cluster before the call, such as 'node-off pve3'; see \"fault now\"")
-	flags.StringVar(&f.TaskExit, "task-exit", "", "let the task that the call starts end with this text")
+	flags.BoolVar(&f.LockTimeout, "lock-timeout", false, "fail the call or its task with a lock timeout")
+	flags.StringVar(&f.Effect, "effect", "", "effect to apply to the cluster before the call, such as 'node-off pve3'; see \"fault now\"")
+	flags.StringVar(&f.TaskExit, "task-exit", "", "exit status of the task that the call starts")
 	return cmd
 }
 
@@ -107,8 +107,8 @@ func effectCommand(url *string) *cobra.Command {
 	for _, k := range fault.Effects {
 		fmt.Fprintf(&list, "  %-24s %s\n", k.Name+" "+k.Arguments, k.Means)
 	}
-	return &cobra.Command{Use: "now EFFECT", Short: "Let something happen to the cluster now", Args: cobra.MinimumNArgs(1),
-		Long:    "Let something happen to the cluster now. The effects:\n\n" + list.String(),
+	return &cobra.Command{Use: "now EFFECT", Short: "Apply an effect to the cluster now", Args: cobra.MinimumNArgs(1),
+		Long:    "Apply an effect to the cluster now. The effects:\n\n" + list.String(),
 		Example: "  fault now ha-move 100 pve2\n  fault now clock-jump 3h",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return happen(cmd.Context(), *url, strings.Join(args, " "))
@@ -126,7 +126,7 @@ func happen(ctx context.Context, url, effect string) error {
 
 func nodeCommand() *cobra.Command {
 	var url string
-	cmd := &cobra.Command{Use: "node NAME on|off", Short: "Switch a node of a running simulator", Args: cobra.ExactArgs(2), RunE: func(cmd *cobra.Command, args []string) error {
+	cmd := &cobra.Command{Use: "node NAME on|off", Short: "Turn a node of a running simulator on or off", Args: cobra.ExactArgs(2), RunE: func(cmd *cobra.Command, args []string) error {
 		if args[1] != "on" && args[1] != "off" {
 			return fmt.Errorf("%q is neither on nor off", args[1])
 		}
