@@ -13,13 +13,17 @@ import (
 	"strings"
 )
 
-// Changed is a tree with some files written over it, in memory: nothing is stored of what somebody only tries. Files are by path from the root; nil
-// deletes a file or a whole folder, as in git.Change, and a folder that is left empty is gone.
-func Changed(tree Tree, files map[string][]byte) Tree {
+// Changed is a tree with some files written over it, in memory: nothing is stored of what somebody only tries. Files are by path from the root.
+func Changed(tree Tree, files map[string][]byte) Tree { return change(tree, files, false) }
+
+// Committed is Changed as a commit of these files would leave it: nil deletes a file or a whole folder, and a folder that is left empty is gone.
+func Committed(tree Tree, files map[string][]byte) Tree { return change(tree, files, true) }
+
+func change(tree Tree, files map[string][]byte, nilDeletes bool) Tree {
 	c := &changedTree{below: tree, folders: map[string]map[string]bool{}, files: map[string]*memoryNode{}, deleted: map[string]bool{}}
 	for name, content := range files {
 		name = path.Clean(name)
-		if content == nil {
+		if content == nil && nilDeletes {
 			c.deleted[name] = true
 		} else {
 			c.files[name] = newFile(content)

@@ -87,7 +87,7 @@ func TestATreeThatIsChangedInMemoryLosesWhatIsDeleted(t *testing.T) {
 		"a replaced folder": {map[string][]byte{"a/c": nil, "a/c/empty": {}}, []string{"a/c/d/only", "a/c/empty"}, []string{"a/c/d"}},
 		"what is not there": {map[string][]byte{"no/file": nil}, nil, []string{"no"}},
 	} {
-		after := render.Changed(before, c.files)
+		after := render.Committed(before, c.files)
 		if got, err := permission.Paths(before, after); err != nil || !cmp.Equal(c.differ, got) {
 			t.Errorf("%s: %v differ (%v), want %v", name, got, err, c.differ)
 		}
@@ -99,5 +99,12 @@ func TestATreeThatIsChangedInMemoryLosesWhatIsDeleted(t *testing.T) {
 				t.Errorf("%s: %s is still there: %v, %v, %v", name, path, read, list, digest)
 			}
 		}
+	}
+}
+
+func TestChangedWritesNilAsAnEmptyFile(t *testing.T) {
+	tree := render.Changed(render.Memory(nil), map[string][]byte{"empty": nil})
+	if content, err := tree.ReadFile("empty"); err != nil || len(content) != 0 {
+		t.Errorf("content %q, error %v", content, err)
 	}
 }

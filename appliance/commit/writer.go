@@ -142,7 +142,7 @@ func (w *Writer) prepare(ctx context.Context, who author, state *State, propose 
 	if !p.changes(state.Tree) {
 		return nil, nil, git.ErrNoChange
 	}
-	verdict, err := who.judge.Judge(ctx, state.Tree, render.Changed(state.Tree, p.files))
+	verdict, err := who.judge.Judge(ctx, state.Tree, render.Committed(state.Tree, p.files))
 	if err != nil {
 		return nil, nil, err
 	}
