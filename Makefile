@@ -28,7 +28,7 @@ $(web)/node_modules/.package-lock.json: $(web)/package-lock.json | node
 	@touch $@
 
 demo: ## Everything on this machine, with a cluster that comes up
-	@test -x bin/kubehenge || echo "The first run compiles Kubehenge, Kubernetes and Cluster API: about 10 minutes on two cores."
+	@test -x bin/kubehenge || echo "The first run compiles Kubehenge, Kubernetes and Cluster API: about 11 minutes on two cores."
 	@$(MAKE) --no-print-directory build
 	bin/kubehenge lab demo
 
