@@ -20,9 +20,8 @@ import (
 const realIndex = 26
 
 // TestRealGuests brings a cluster up whose control-plane VMs run a real etcd and kube-apiserver each, and uses it as its
-// owner does, while VMs are switched off and on.
+// owner does, while VMs are switched off and on. It runs alone: elections of etcd and leases of nodes go by the clock.
 func TestRealGuests(t *testing.T) {
-	t.Parallel()
 	l := startLab(t, lab.Options{Index: realIndex, Guests: lab.RealGuests})
 	w := &world{lab: l, kube: kubeClient(t, l.Kubeconfig)}
 	c := &realCluster{world: w}
