@@ -114,7 +114,7 @@ func (w *work) askForUnseen(ctx context.Context) error {
 		case taken && !listed:
 			return terminal("CornerUnseen", nil, "VM %[1]d has a VMID of this cluster and is in no pool that Kubehenge can see. If it is the cluster's, this puts it back, as root on a "+
 				"Proxmox VE node: grep -Eq '^tags:.*[ ;]%[4]s(;|$)' /etc/pve/nodes/*/qemu-server/%[1]d.conf && pveum pool modify %[2]s --vms %[1]d --allow-move 1. "+
-				"A VM without the tag %[3]s belongs to someone else: leave it alone, or restore it under another VMID", id, w.at.pool, w.at.tag, regexp.QuoteMeta(w.at.tag))
+				"A VM without the tag %[3]s belongs to someone else: the deletion waits until that VM has another VMID", id, w.at.pool, w.at.tag, regexp.QuoteMeta(w.at.tag))
 		}
 		w.known.asked = id + 1
 	}

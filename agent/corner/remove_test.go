@@ -116,7 +116,7 @@ func TestNothingGoesWhileAVMIsInNoPool(t *testing.T) {
 	w.deleteCluster()
 	const want = "VM 20042 has a VMID of this cluster and is in no pool that Kubehenge can see. If it is the cluster's, this puts it back, as root on a Proxmox VE node: " +
 		`grep -Eq '^tags:.*[ ;]team-a\.shop(;|$)' /etc/pve/nodes/*/qemu-server/20042.conf && pveum pool modify kubehenge/team-a.shop --vms 20042 --allow-move 1. ` +
-		"A VM without the tag team-a.shop belongs to someone else: leave it alone, or restore it under another VMID"
+		"A VM without the tag team-a.shop belongs to someone else: the deletion waits until that VM has another VMID"
 	var told *status.Told
 	if err := w.remove(); !errors.As(err, &told) || told.Sentence != want || told.Kind != status.Terminal {
 		t.Fatalf("got %v\nwant %s", err, want)
