@@ -27,6 +27,7 @@ var checks = []check{
 	{"networks", checkNetworks, nil},
 	{"storages", checkStorages, nil},
 	{"ISO storage", checkISO, nil},
+	{"boot ISOs", checkLeftISOs, []string{"/vms"}},
 	{"storage space", checkSpace, nil},
 	{"pools", checkPools, nil},
 	{"VMIDs", checkVMIDs, []string{"/vms"}},

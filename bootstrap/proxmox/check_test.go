@@ -27,6 +27,13 @@ type breakage struct {
 
 // broken are the ways in which a Proxmox VE that was ready is so no more: what is done to it, and what is found.
 var broken = map[string]breakage{
+	"a boot ISO outlives its VM": {inv: func(i *simulator.Inventory) {
+		i.Pools = append(i.Pools, simulator.PoolSpec{ID: "kubehenge/a.b"})
+		i.Guests = append(i.Guests, simulator.GuestSpec{VMID: 20001, Node: "pve1", Pool: "kubehenge/a.b"})
+		for _, name := range []string{"user-data-20000.iso", "user-data-20001.iso", "debian.iso"} {
+			i.Volumes = append(i.Volumes, simulator.VolumeSpec{ID: "kubehenge-iso:iso/" + name})
+		}
+	}, kind: Surplus, want: "user-data-20000.iso can contain a cluster's keys"},
 	"a role is gone": {do: func(ctx context.Context, w *world) error { return w.admin.Accounts().DeleteRole(ctx, "KubehengeHA") },
 		kind: Missing, want: "no role KubehengeHA|KubehengeHA on /, not below it for user|KubehengeHA on /, not below it for token"},
 	"a role lacks a privilege": {do: func(ctx context.Context, w *world) error {

@@ -12,6 +12,7 @@ import (
 var inspections = []reading{
 	{"datacenter", (*state).readDatacenter},
 	{"Proxmox VE nodes", (*state).readHosts},
+	{"boot ISOs", (*state).readISOs},
 	{"HA groups", (*state).readHAGroups},
 }
 

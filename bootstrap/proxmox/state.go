@@ -39,6 +39,7 @@ type state struct {
 	clocks map[string]clock
 	space  map[string]map[string]pve.Storage // by node and storage
 	silent map[string]string
+	isos   []bootISO
 	// quorate, haGroups and datacenter hold for the whole Proxmox VE cluster; only for checks.
 	quorate    bool
 	haGroups   bool // HA groups where there should be rules
