@@ -47,7 +47,7 @@ func (p *parts) addGateway(context.Context) error {
 	}
 	server := &gateway.Server{Listen: o.Gateway.Listen, CertDir: o.Gateway.CertDir, Handler: &gateway.Gateway{
 		URL: url, Transport: transport, Guests: p.proxmox.Machines().List, Clock: p.clock, Log: p.manager.GetLogger().WithName("gateway"),
-		Machines: machines.RecordsFrom(p.manager.GetClient()), Live: machines.RecordsFrom(p.manager.GetAPIReader()),
+		Machines: machines.RecordsFrom(p.manager.GetClient()), Live: machines.RecordsFrom(p.manager.GetAPIReader()), Writer: p.manager.GetClient(),
 	}}
 	if err := p.manager.AddReadyzCheck("gateway", server.Started); err != nil {
 		return err

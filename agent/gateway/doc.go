@@ -5,7 +5,7 @@
 // changes a VM pass only if the VM provably is the machine's (machines.VM.Owns), and otherwise answers as Proxmox VE
 // does for a VM that does not exist. The provider then lets the machine go and the stranger's VM alone.
 //
-// It passes the provider's own token on, so that privileges stay as they are, and it writes nothing down: every replica
+// It passes the provider's own token on, so that privileges stay as they are, and it has no store of its own: every replica
 // of the agent can answer. While none runs, the provider waits and tries again.
 //
 //	server.go    where it listens
@@ -15,6 +15,8 @@
 //	owner.go     whose VM it is
 //	clone.go     one VM a machine
 //	medium.go    boot media
+//	cause.go     why a task failed
+//	refused.go   missing privileges, recorded at the machine
 //	upstream.go  asking Proxmox VE
 //	answer.go    answers, and how they are translated for the provider
 package gateway

@@ -10,6 +10,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"kubehenge.dev/agent/machines"
 	"kubehenge.dev/proxmox"
@@ -24,6 +25,8 @@ type Gateway struct {
 	Guests func(context.Context) ([]proxmox.Machine, error)
 	// Machines reads the provider's machines, Live the same past every cache: before a call is refused, it is asked.
 	Machines, Live machines.Records
+	// Writer records missing privileges at the machines; nil records none.
+	Writer client.Writer
 	// Log is told of every call that is not passed on.
 	Log logr.Logger
 	// Clock is the time.
@@ -69,6 +72,7 @@ func (g *Gateway) answer(ctx context.Context, r *http.Request) *answer {
 	if err != nil {
 		return refusal(http.StatusInternalServerError, oneLine(err))
 	}
+	g.noteRefusal(ctx, c, a)
 	return g.withCause(ctx, c, a).translate(c)
 }
 

@@ -71,6 +71,8 @@ type VM struct {
 	// reason being capmox's state machine (api/v1alpha2/conditions_consts.go).
 	Done            bool
 	Reason, Message string
+	// Refused is the answer with which Proxmox VE names a privilege that the provider lacks in this stage; mostly empty.
+	Refused string
 }
 
 // StartFailed is true for the condition after a start task that failed. capmox keeps its reason, and the task for a minute.
@@ -97,6 +99,7 @@ func ReadVM(u *unstructured.Unstructured) VM {
 	if c := ReadCondition(u); c != nil {
 		vm.Done, vm.Reason, vm.Message = c.Status == metav1.ConditionTrue, c.Reason, c.Message
 	}
+	vm.Refused = readRefusal(notes, vm.Reason, u.GetDeletionTimestamp() != nil)
 	return vm
 }
 

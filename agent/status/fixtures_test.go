@@ -157,3 +157,10 @@ func notice(kind Kind, sentence string) func(*Input) {
 		in.Notices = append(in.Notices, Notice{Kind: kind, Sentence: sentence, Since: at})
 	}
 }
+
+// refusedIn is the gateway's record of a privilege that was missing in a stage.
+func refusedIn(stage string) func(*clusterv1.Machine, *unstructured.Unstructured) {
+	return func(_ *clusterv1.Machine, vm *unstructured.Unstructured) {
+		vm.SetAnnotations(map[string]string{v1alpha1.RefusedAnnotation: stage + ": Permission check failed (/vms/2000, VM.Config.Disk)"})
+	}
+}

@@ -79,6 +79,9 @@ func newRoster(in *Input) *roster {
 	for _, machine := range in.Machines {
 		vm := vms[machine.Spec.InfrastructureRef.Name]
 		m := newMember(machine, vm, in.version(), in.Now)
+		if vm != nil {
+			m.refuse(machines.ReadVM(vm).Refused, time.Time{})
+		}
 		m.refuse(in.why(machine.Spec.InfrastructureRef.Name))
 		if c := machines.ReadCondition(vm); c != nil && m.terminal && in.mended(c.Message) {
 			m.waits, m.trouble, m.terminal = waitsForSuccessor, "", false

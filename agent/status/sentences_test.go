@@ -42,6 +42,8 @@ var sentences = map[string]struct {
 	"The management cluster refuses this: spec.version: too old": {together(noCluster, stop(StepApply, Terminal, "Refused", "The management cluster refuses this: spec.version: too old")), v1alpha1.PhaseError},
 
 	// Creation.
+	"0 of 3 control-plane VMs cloned; shop-cp-a is being cloned: the provider's token needs VM.Config.Disk on /vms/2000: run kubehenge proxmox prepare; trying again since 12:03": {
+		machine("shop-cp-a", "", vmIs("Cloning", ""), refusedIn("Cloning")), v1alpha1.PhaseProvisioning},
 	"1 of 3 control-plane VMs cloned; shop-cp-a cannot be started: it has more CPUs than its Proxmox VE node, which has 16; trying again since 12:03": {
 		machine("shop-cp-a", "", vmIs("WaitingForVMPowerUp", "qmstart: MAX 16 vcpus allowed per VM on this node")), v1alpha1.PhaseProvisioning},
 	"Waiting for Cluster API to make the first control-plane machine": {func(*Input) {}, v1alpha1.PhaseProvisioning},
@@ -49,7 +51,7 @@ var sentences = map[string]struct {
 		machine("shop-cp-a", "", vmIs("WaitingForClusterInfrastructureReady", "")), v1alpha1.PhaseProvisioning},
 	"0 of 3 control-plane VMs cloned; shop-cp-a is being cloned since 12:03": {machine("shop-cp-a", "", vmIs("Cloning", "")), v1alpha1.PhaseProvisioning},
 	"1 of 3 control-plane VMs cloned; shop-cp-a waits for its address since 12:03": {
-		machine("shop-cp-a", "", vmIs("WaitingForStaticIPAllocation", "")), v1alpha1.PhaseProvisioning},
+		machine("shop-cp-a", "", vmIs("WaitingForStaticIPAllocation", ""), refusedIn("Cloning")), v1alpha1.PhaseProvisioning},
 	"2 of 3 control-plane VMs cloned; shop-cp-x7k2 waits for its boot since 12:03": {together(
 		machine("shop-cp-a", "", ready), machine("shop-cp-x7k2", "", vmIs("WaitingForCloudInit", ""))), v1alpha1.PhaseProvisioning},
 	"2 of 3 control-plane nodes ready; shop-cp-c waits to join the cluster since 12:03": {together(

@@ -48,7 +48,7 @@ func dropAnnotations(o metav1.Object) { o.SetAnnotations(nil) }
 // keptAnnotations are those of machines that agent/machines reads.
 var keptAnnotations = []string{
 	clusterv1.RemediateMachineAnnotation, clusterv1.MachineSkipRemediationAnnotation, clusterv1.PausedAnnotation,
-	v1alpha1.HAHookAnnotation, v1alpha1.ProxmoxNodeAnnotation, v1alpha1.NudgeAnnotation,
+	v1alpha1.HAHookAnnotation, v1alpha1.ProxmoxNodeAnnotation, v1alpha1.NudgeAnnotation, v1alpha1.RefusedAnnotation,
 }
 
 func keepAnnotations(o metav1.Object) {

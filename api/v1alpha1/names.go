@@ -36,6 +36,8 @@ const (
 	// NudgeAnnotation on a ProxmoxMachine or a Machine has its controller look at it at once; its value is when that was
 	// wanted, in RFC 3339.
 	NudgeAnnotation = "kubehenge.dev/nudge"
+	// RefusedAnnotation on a ProxmoxMachine is a stage of the provider, and the privilege that its token lacked there.
+	RefusedAnnotation = "kubehenge.dev/refused"
 	// RotateAnnotation on a live ClusterClaim asks for a new token; its value is when that was asked, in RFC 3339.
 	RotateAnnotation = "kubehenge.dev/rotate"
 	// CollectAnnotation on a live ClusterClaim lists the VMIDs, comma-separated, of ownerless VMs to delete.
