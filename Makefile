@@ -20,7 +20,7 @@ build: web ## The program, as bin/kubehenge
 
 web: $(web)/dist/index.html ## The page that the program carries; needs Node and npm
 
-$(web)/dist/index.html: $(web-sources) $(web)/node_modules/.package-lock.json
+$(web)/dist/index.html: $(web-sources) appliance/openapi.json $(web)/node_modules/.package-lock.json
 	cd $(web) && npm run --silent build
 
 $(web)/node_modules/.package-lock.json: $(web)/package-lock.json | node

@@ -32,18 +32,14 @@ func query(r route) map[string]openapi.Parameter {
 	return nil
 }
 
-// described is the document as routes, descriptions and types say it.
+// described is the document as routes and types say it.
 func described(t *testing.T) []byte {
 	t.Helper()
 	api := openapi.API{Title: "Kubehenge", Version: "1", Cookie: signin.CookieName, Header: wire.CSRFHeader, Failure: wire.Failure{},
 		Description: "Kubernetes clusters on Proxmox VE, described in Git. What the page and the command line do, they do with this. " +
 			"Unknown fields in requests are errors; in answers there may be more than is described here."}
 	for _, r := range routes {
-		d, known := descriptions[r.method+" "+r.path]
-		if !known {
-			t.Errorf("%s %s has no description", r.method, r.path)
-			continue
-		}
+		d := r.doc
 		answer, status := d.answer, 0
 		if m, is := answer.(media); is {
 			answer = openapi.Media{Type: m.kind, Description: m.of}
@@ -57,9 +53,6 @@ func described(t *testing.T) []byte {
 		}
 		api.Routes = append(api.Routes, openapi.Route{Method: r.method, Path: r.path, Name: d.name, Summary: d.summary, Access: words, Session: r.access != anyone,
 			Changes: r.method != http.MethodGet, Query: query(r), Request: d.request, Answer: answer, Status: status, Errors: r.statuses()})
-	}
-	if len(descriptions) > len(routes) {
-		t.Errorf("%d descriptions of %d routes", len(descriptions), len(routes))
 	}
 	t.Chdir("..")
 	text, err := openapi.Document(api, "kubehenge.dev", "appliance", "api/v1alpha1", "render")
@@ -142,7 +135,7 @@ func TestAnswersAreAsTheDocumentSays(t *testing.T) {
 			if err := openapi3filter.ValidateResponse(t.Context(), input.SetBodyBytes(rec.Body.Bytes())); err != nil {
 				t.Errorf("%s %s as %s answers %d, which is not as described: %v\n%.300s", to.method, path, cmp.Or(who.cookie, "nobody"), rec.Code, err, rec.Body)
 			}
-			d := descriptions[to.method+" "+to.path]
+			d := to.doc
 			if _, other := d.answer.(media); rec.Code == http.StatusOK && d.answer != nil && !other {
 				fits(t, to, rec.Body.Bytes(), d.answer)
 			}
@@ -163,7 +156,7 @@ func fits(t *testing.T, to route, content []byte, kind any) {
 func TestRequestsAreAsTheDocumentSays(t *testing.T) {
 	for _, to := range routes {
 		body, takes := bodies[to.path]
-		kind := descriptions[to.method+" "+to.path].request
+		kind := to.doc.request
 		if to.method == http.MethodGet || kind == nil {
 			continue
 		}

@@ -22,7 +22,7 @@ const (
 type Effect struct {
 	// Machine is its name; "1 of 3 of pool workers" where Cluster API chooses; "new in pool workers" for one that is not there yet.
 	Machine string `json:"machine"`
-	Action  Action `json:"action"`
+	Action  Action `json:"action" jsonschema:"enum=create,enum=replace,enum=delete,enum=keep"`
 	// Why is a clause without a full stop; empty for what is kept.
 	Why string `json:"why"`
 	// Told are the codes of sentences, by field.

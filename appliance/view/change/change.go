@@ -42,7 +42,7 @@ type Change struct {
 	// Checked are the privileges that the appliance verified, each "privilege path".
 	Checked []string `json:"checked,omitempty"`
 	// State is how far the agent is with it; empty where that is not known.
-	State State `json:"state,omitempty"`
+	State State `json:"state,omitempty" jsonschema:"enum=applied,enum=waiting,enum=refused"`
 	// Clusters are those that it touched, Files those that it changed; only what the person may see. In lists there are 50 of each at most, and 500 where one
 	// commit is asked for.
 	Clusters []Cluster `json:"clusters"`
@@ -59,7 +59,7 @@ type Cluster struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	// Deed is created, changed, deleted (the claim became a tombstone) or removed (its folder went).
-	Deed history.Deed `json:"deed"`
+	Deed history.Deed `json:"deed" jsonschema:"enum=created,enum=changed,enum=deleted,enum=removed"`
 }
 
 // List are commits, the newest first.
@@ -97,9 +97,9 @@ type Refusal struct {
 type Mirror struct {
 	// URL is without credentials. Direction is to, from or both.
 	URL       string `json:"url"`
-	Direction string `json:"direction"`
+	Direction string `json:"direction" jsonschema:"enum=to,enum=from,enum=both"`
 	// State is unknown, in-step, behind, diverged, refused or failed; Message is one sentence, true since Since.
-	State   string    `json:"state"`
+	State   string    `json:"state" jsonschema:"enum=unknown,enum=in-step,enum=behind,enum=diverged,enum=refused,enum=failed"`
 	Message string    `json:"message"`
 	Since   time.Time `json:"since"`
 }

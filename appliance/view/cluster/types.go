@@ -20,7 +20,7 @@ type Summary struct {
 	// Path is the overlay's folder; empty for a cluster that Git no longer has.
 	Path string `json:"path"`
 	// Phase is the cluster's life in one word, Message one sentence.
-	Phase   v1alpha1.Phase `json:"phase"`
+	Phase   v1alpha1.Phase `json:"phase" jsonschema:"enum=Pending,enum=Provisioning,enum=Running,enum=Updating,enum=Error,enum=Deleting,enum=Deleted,enum=Unknown"`
 	Message string         `json:"message"`
 	// Told are the codes of sentences, by field. Most of what the agent writes has none.
 	Told told.Fields `json:"told,omitempty"`
@@ -106,7 +106,7 @@ const (
 type Step struct {
 	// Name is what it is about.
 	Name    string     `json:"name"`
-	State   StepState  `json:"state"`
+	State   StepState  `json:"state" jsonschema:"enum=done,enum=current,enum=todo,enum=failed"`
 	Started *time.Time `json:"started,omitempty"`
 	Ended   *time.Time `json:"ended,omitempty"`
 	// Message is what came of it, what it waits for or what is to come.
@@ -122,7 +122,7 @@ type Step struct {
 type Node struct {
 	Name string `json:"name"`
 	// Role is control-plane or worker; Pool is a worker's.
-	Role string `json:"role"`
+	Role string `json:"role" jsonschema:"enum=control-plane,enum=worker"`
 	Pool string `json:"pool,omitempty"`
 	// Phase is Waiting, Cloning, Cloned, Starting, Joining, Ready, Failed or Deleting.
 	Phase   string `json:"phase"`

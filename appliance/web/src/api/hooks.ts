@@ -101,14 +101,8 @@ export const useCreateCluster = () =>
   useCommit((body: { namespace: string; name: string; spec: T.SpecDraft }) => post<T.Committed>("/api/clusters", body));
 
 /** base is the commit that the person looked at, so that what somebody else changed meanwhile is told as a conflict. */
-export const useScale = (namespace: string, name: string) =>
-  useCommit((body: { base: string; pool: string; replicas: number }) => post<T.Committed>(`${clusterPath(namespace, name)}/scale`, body));
-
-export const useUpgrade = (namespace: string, name: string) =>
-  useCommit((body: { base: string; version: string }) => post<T.Committed>(`${clusterPath(namespace, name)}/upgrade`, body));
-
 export const useChangeCluster = (namespace: string, name: string) =>
-  useCommit((body: { base: string; why: string; fields: T.Field[] }) => post<T.Committed>(`${clusterPath(namespace, name)}/change`, body));
+  useCommit((body: T.ChangeRequest) => post<T.Committed>(`${clusterPath(namespace, name)}/change`, body));
 
 export const useDeleteCluster = (namespace: string, name: string) =>
   useCommit((body: { confirm: string }) => post<T.Committed>(`${clusterPath(namespace, name)}/delete`, body));

@@ -53,7 +53,7 @@ export const sessionQuery = queryOptions({
 
 export const realmsQuery = queryOptions({
   queryKey: keys.realms,
-  queryFn: async ({ signal }) => (await get<{ realms: T.Realm[] }>("/api/realms", signal)).realms,
+  queryFn: async ({ signal }) => (await get<T.Realms>("/api/realms", signal)).realms,
 });
 
 export const fleetQuery = queryOptions({ queryKey: keys.fleet, queryFn: ({ signal }) => get<T.Fleet>("/api/fleet", signal) });
@@ -100,12 +100,12 @@ export const repositoryQuery = queryOptions({ queryKey: keys.repository, queryFn
 
 export const capacityQuery = queryOptions({ queryKey: keys.capacity, queryFn: ({ signal }) => get<T.Capacity>("/api/capacity", signal) });
 
-export const tasksQuery = queryOptions({ queryKey: keys.tasks, queryFn: async ({ signal }) => (await get<{ tasks: T.Task[] }>("/api/tasks", signal)).tasks });
+export const tasksQuery = queryOptions({ queryKey: keys.tasks, queryFn: async ({ signal }) => (await get<T.Tasks>("/api/tasks", signal)).tasks });
 
 export const auditQuery = (limit: number) =>
   queryOptions({
     queryKey: keys.audit(limit),
-    queryFn: async ({ signal }) => (await get<{ events: T.AuditEvent[] }>(`/api/audit?limit=${limit}`, signal)).events,
+    queryFn: async ({ signal }) => (await get<T.Events>(`/api/audit?limit=${limit}`, signal)).events,
   });
 
 /** What a new cluster needs, whether it fits, and its file, as one types. */

@@ -1,11 +1,8 @@
+import type { Sentence } from "@/api/schemas";
 import * as words from "@/components/Time/words";
 import { type Section, pieces, sentenceOf } from "./texts";
 
-/** A sentence of the server by its code, and what is put into it. */
-export interface Sentence {
-  code: string;
-  params?: Record<string, Value>;
-}
+export type { Sentence };
 
 /** What the server puts into sentences. */
 export type Value = string | number | { bytes: number } | { seconds: number } | { time: string } | Sentence | readonly Value[];
@@ -18,7 +15,7 @@ export interface Told {
 /** The sentence of a code in the language of the texts; undefined where they do not have it. */
 export function saidIn(texts: Section, language: string, sentence: Sentence): string | undefined {
   if (!Object.hasOwn(texts, sentence.code)) return undefined;
-  const params = sentence.params ?? {};
+  const params = (sentence.params ?? {}) as Record<string, Value>;
   return pieces(sentenceOf(texts[sentence.code]!, language, params.n))
     .map((piece) => ("text" in piece ? piece.text : valueIn(texts, language, params[piece.param] ?? "")))
     .join("");

@@ -19,5 +19,5 @@ test.each([
   ["it touched none", "applied", [], undefined],
   ["it touched one that is not shown", "applied", ["hidden"], undefined],
 ] as [string, Change["state"], string[], string | undefined][])("what moves for a commit: %s", (_, state, names, want) => {
-  expect(movingBy({ state, clusters: names.map((name) => ({ namespace: "web", name })) }, clusters)?.name).toBe(want);
+  expect(movingBy({ state, clusters: names.map((name) => ({ namespace: "web", name, deed: "changed" })) }, clusters)?.name).toBe(want);
 });

@@ -49,7 +49,7 @@ test("addresses", () => {
   const shop = { namespace: "web", name: "shop" };
   expect(clusterAddress(shop, "nodes")).toBe("/clusters/web/shop/nodes");
   expect(askAddress(shop, "scale")).toBe("/clusters/web/shop/scale");
-  expect(changeAddress({ commit: "a41f09c", clusters: [shop] })).toBe("/clusters/web/shop/changes?commit=a41f09c");
+  expect(changeAddress({ commit: "a41f09c", clusters: [{ ...shop, deed: "changed" }] })).toBe("/clusters/web/shop/changes?commit=a41f09c");
   expect(changeAddress({ commit: "a41f09c", clusters: [] })).toBe("/changes/a41f09c");
   expect(filterAddress("phase:error owner:me")).toBe("/clusters?q=phase%3Aerror%20owner%3Ame");
 });
