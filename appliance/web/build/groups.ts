@@ -27,5 +27,5 @@ export const groups = [
   { name: "base", test: /node_modules\/(react|react-dom|scheduler|react-router|cookie|@tanstack)\//, priority: 2 },
   { name: "parts", test: isPart, minShareCount: 5, priority: 1 },
   { name: (id: string, bundling: Bundling) => (isBaseUI(id) && !isOfForms(id) && isAtOnce(id, bundling) ? "primitives" : null), debugName: "primitives", priority: 1 },
-  { name: "popups", test: (id: string) => isBaseUI(id) && !isOfForms(id), minShareCount: 2 },
+  { name: "popups", test: (id: string) => isBaseUI(id) && !isOfForms(id) && !id.includes("/combobox/"), minShareCount: 2 },
 ];

@@ -1,6 +1,7 @@
 import type { Page } from "@playwright/test";
-import { expect, overflow, signIn, test } from "./browser";
+import { ask, expect, overflow, signIn, test } from "./browser";
 import { people } from "./lab";
+import { look } from "./look";
 
 // Without a mouse, and on a phone.
 
@@ -87,10 +88,37 @@ test("menus and dialogs open, close by Escape, and give the focus back", async (
   await expect(account).toBeFocused();
 
   await page.keyboard.press("Control+k");
-  await page.keyboard.type("capacity");
-  await expect(page.getByRole("option", { name: /^Capacity/ })).toBeVisible();
+  await expect(find).toBeFocused();
+  await look(page, "palette");
+  await page.keyboard.press("ArrowDown");
+  await expect(page.getByRole("option").nth(1)).toHaveAttribute("data-highlighted");
+  await find.fill("zzzz");
+  await expect(page.getByRole("dialog")).toContainText("No matches");
+  await find.fill("capacity");
+  await expect(page.getByRole("option", { name: /^Capacity/ })).toHaveAttribute("data-highlighted");
   await page.keyboard.press("Enter");
   await expect(page).toHaveURL(/\/capacity$/);
+});
+
+test("of a thousand clusters only those in sight are drawn, and keys and scrolling reach the others", async ({ page }) => {
+  await signIn(page, "newcomer");
+  const answer = (await ask(page, "GET", "/api/clusters")) as { clusters: object[] };
+  const clusters = Array.from({ length: 1000 }, (_, i) => ({ ...answer.clusters.at(-1), name: `c${1000 + i}` }));
+  await page.route("/api/clusters", (route) => route.fulfill({ json: { ...answer, clusters } }));
+  await page.goto("/clusters");
+  const table = page.getByRole("main").getByRole("table");
+  const link = (row: number) => table.getByRole("link", { name: `c${1000 + row}` });
+  await link(0).focus();
+  for (let row = 10; row <= 80; row += 10) {
+    await page.keyboard.press("PageDown");
+    await expect(link(row)).toBeFocused();
+  }
+  await expect(async () => {
+    await table.evaluate((e) => e.scrollIntoView({ block: "end" }));
+    await expect(link(999)).toBeInViewport({ timeout: 1000 });
+  }).toPass({ timeout: 15_000 });
+  await expect(table).toHaveAttribute("aria-rowcount", "1001");
+  expect(await table.getByRole("row").count()).toBeLessThan(100);
 });
 
 test.describe("on a phone", () => {

@@ -1,16 +1,6 @@
-import { lazy, type ReactNode, Suspense } from "react";
+import { lazy, Suspense } from "react";
 import { useEver } from "../popup/ever";
-
-export interface DialogProps {
-  open: boolean;
-  onOpenChange: (open: boolean) => void;
-  title: ReactNode;
-  children: ReactNode;
-  /** The buttons; the filled one last. */
-  footer: ReactNode;
-  /** Makes the content a form, so that Enter presses the filled button. */
-  onSubmit?: () => void;
-}
+import type { DialogProps } from "./OpenDialog";
 
 // What draws a dialog is loaded with the first that opens.
 const OpenDialog = lazy(async () => ({ default: (await import("./OpenDialog")).OpenDialog }));

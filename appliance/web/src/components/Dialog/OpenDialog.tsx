@@ -1,7 +1,17 @@
 import { Dialog as Base } from "@base-ui/react/dialog";
-import type { FormEvent } from "react";
-import type { DialogProps } from "./Dialog";
+import type { FormEvent, ReactNode } from "react";
 import css from "./Dialog.module.css";
+
+export interface DialogProps {
+  open: boolean;
+  onOpenChange: (open: boolean) => void;
+  title: ReactNode;
+  children: ReactNode;
+  /** The buttons; the filled one last. */
+  footer: ReactNode;
+  /** Makes the content a form, so that Enter presses the filled button. */
+  onSubmit?: () => void;
+}
 
 /** The dialog once it has been opened. */
 export function OpenDialog({ open, onOpenChange, title, children, footer, onSubmit }: DialogProps) {

@@ -6,7 +6,7 @@ import { layer } from "../popup/layer";
 import popup from "../popup/popup.module.css";
 import css from "./Combobox.module.css";
 import { useField } from "./Field";
-import { type Option, OptionText, type SelectProps } from "./Select";
+import { type Option, OptionText, type SelectProps } from "./Option";
 
 /** One of many choices, found by typing. */
 export function Combobox<V extends string>({ value, onChange, options, label, placeholder, className }: SelectProps<V>) {

@@ -1,31 +1,10 @@
 import { lazy, Suspense, useRef } from "react";
 import { cx } from "@/styles/classes";
-import { Icon } from "../Icon/Icon";
 import { later } from "../popup/later";
-import popup from "../popup/popup.module.css";
 import { useField } from "./Field";
 import { Input } from "./Input";
+import { type SelectProps, Shown, useNamed } from "./Option";
 import css from "./Select.module.css";
-
-export interface Option<V extends string = string> {
-  value: V;
-  label: string;
-  /** Small and grey behind the label: what the choice means. */
-  detail?: string;
-  /** Why it cannot be chosen. */
-  reason?: string;
-}
-
-export interface SelectProps<V extends string> {
-  value: V | null;
-  onChange: (value: V) => void;
-  options: readonly Option<V>[];
-  /** Only where no Field is around it. */
-  label?: string;
-  /** Shown while nothing is chosen. */
-  placeholder?: string;
-  className?: string;
-}
 
 /** Above this many choices one types to find one. */
 const many = 12;
@@ -87,46 +66,5 @@ function Face({ value, options, label, placeholder, className, onAsk, onHold }: 
     >
       <Shown option={options.find((o) => o.value === value)} placeholder={placeholder} />
     </button>
-  );
-}
-
-/** By what screen readers call a choice: its own label, or its field's, and the value. */
-export function useNamed(label: string | undefined) {
-  const field = useField();
-  return {
-    "aria-label": label,
-    "aria-labelledby": label || !field.labelId ? undefined : `${field.labelId} ${field.id}`,
-    "aria-describedby": field.describedBy,
-    "aria-invalid": field.invalid || undefined,
-  };
-}
-
-/** What is chosen, and that one can choose. */
-export function Shown({ option, placeholder }: { option: Option | undefined; placeholder?: string }) {
-  return (
-    <>
-      <span className={css.value}>
-        {option ? (
-          <>
-            {option.label} {option.detail && <small>{option.detail}</small>}
-          </>
-        ) : (
-          <span className={css.none}>{placeholder}</span>
-        )}
-      </span>
-      <Icon name="down" />
-    </>
-  );
-}
-
-/** The words of a choice in a list: what it is, and small what it means or why it cannot be chosen. */
-export function OptionText({ option }: { option: Option }) {
-  const small = option.reason ?? option.detail;
-  return (
-    <span className={popup.words}>
-      {option.label}
-      {small && " "}
-      {small && <small>{small}</small>}
-    </span>
   );
 }

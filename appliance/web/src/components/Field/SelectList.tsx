@@ -4,7 +4,7 @@ import { Icon } from "../Icon/Icon";
 import { layer } from "../popup/layer";
 import popup from "../popup/popup.module.css";
 import { useField } from "./Field";
-import { OptionText, type Option, type SelectProps, Shown, useNamed } from "./Select";
+import { OptionText, type Option, type SelectProps, Shown, useNamed } from "./Option";
 import css from "./Select.module.css";
 
 interface SelectListProps<V extends string> extends SelectProps<V> {

@@ -1,35 +1,7 @@
-import { cloneElement, type ComponentPropsWithRef, type KeyboardEvent, lazy, type ReactElement, type ReactNode, Suspense, useState } from "react";
-import type { Answer } from "@/api";
-import type { IconName } from "../Icon/Icon";
+import { cloneElement, type KeyboardEvent, lazy, Suspense, useState } from "react";
+import type { MenuProps } from "./OpenMenu";
 
-export interface MenuItem {
-  key: string;
-  label: string;
-  icon?: IconName;
-  /** Small at the right, such as the present value or a key. */
-  detail?: ReactNode;
-  to?: string;
-  onSelect?: () => void;
-  /** Why it cannot be chosen; it stays reachable and says so. */
-  reason?: string;
-  answer?: Answer;
-  danger?: boolean;
-  /** Chosen now, among several; draws a check. */
-  checked?: boolean;
-  /** Stays open, so that several things can be switched. */
-  stays?: boolean;
-  /** A line above it. */
-  ruled?: boolean;
-}
-
-export interface MenuProps {
-  /** The button that opens it. */
-  trigger: ReactElement<ComponentPropsWithRef<"button">>;
-  items: readonly MenuItem[];
-  /** Words above the items. */
-  head?: ReactNode;
-  align?: "start" | "end";
-}
+export type { MenuItem } from "./OpenMenu";
 
 // What draws an open menu is loaded when a pointer or the focus comes to its button, which most people's never do.
 const load = () => import("./OpenMenu");

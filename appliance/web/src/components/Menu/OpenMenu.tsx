@@ -1,12 +1,41 @@
 import { Menu as Base } from "@base-ui/react/menu";
-import { cloneElement, Fragment } from "react";
+import { cloneElement, type ComponentPropsWithRef, Fragment, type ReactElement, type ReactNode } from "react";
 import { Link } from "react-router";
+import type { Answer } from "@/api";
 import { cx } from "@/styles/classes";
-import { Icon } from "../Icon/Icon";
+import { Icon, type IconName } from "../Icon/Icon";
 import { layer } from "../popup/layer";
 import popup from "../popup/popup.module.css";
 import { useRefusal } from "../Reason/useRefusal";
-import type { MenuItem, MenuProps } from "./Menu";
+
+export interface MenuItem {
+  key: string;
+  label: string;
+  icon?: IconName;
+  /** Small at the right, such as the present value or a key. */
+  detail?: ReactNode;
+  to?: string;
+  onSelect?: () => void;
+  /** Why it cannot be chosen; it stays reachable and says so. */
+  reason?: string;
+  answer?: Answer;
+  danger?: boolean;
+  /** Chosen now, among several; draws a check. */
+  checked?: boolean;
+  /** Stays open, so that several things can be switched. */
+  stays?: boolean;
+  /** A line above it. */
+  ruled?: boolean;
+}
+
+export interface MenuProps {
+  /** The button that opens it. */
+  trigger: ReactElement<ComponentPropsWithRef<"button">>;
+  items: readonly MenuItem[];
+  /** Words above the items. */
+  head?: ReactNode;
+  align?: "start" | "end";
+}
 
 /** The menu once somebody has opened it: it comes open, and its button takes over the focus of the one that was pressed. */
 export function OpenMenu({ trigger, items, head, align = "end" }: MenuProps) {

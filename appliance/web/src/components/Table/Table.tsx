@@ -71,6 +71,7 @@ export function Table<Row>({ label, columns, rows, rowKey, tone, selected, sort,
         {list.slice(shown.from, shown.to).map((row, i) => (
           <tr
             key={rowKey(row)}
+            ref={shown.measure}
             data-row={shown.from + i}
             aria-rowindex={whole ? undefined : shown.from + i + 2}
             className={cx(css[tone?.(row) ?? ""], selected?.(row) && css.selected)}

@@ -1,10 +1,5 @@
 import { createContext, lazy, type ReactNode, Suspense, use, useCallback, useMemo, useState } from "react";
-
-/** What a toast says. */
-export interface Said {
-  title: string;
-  detail?: string;
-}
+import type { Said } from "./Toaster";
 
 const Say = createContext<(said: Said) => void>(() => {});
 

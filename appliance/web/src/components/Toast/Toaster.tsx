@@ -3,8 +3,13 @@ import { useEffect } from "react";
 import { useTexts } from "@/i18n";
 import { Button } from "../Button/Button";
 import { Mark } from "../Mark/Mark";
-import type { Said } from "./Toast";
 import css from "./Toast.module.css";
+
+/** What a toast says. */
+export interface Said {
+  title: string;
+  detail?: string;
+}
 
 /** Draws the last thing that was said. */
 export function Toaster({ last }: { last: Said }) {

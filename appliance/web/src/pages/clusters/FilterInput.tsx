@@ -1,11 +1,17 @@
 import { type KeyboardEvent, useEffect, useId, useMemo, useRef, useState } from "react";
+import type { Summary } from "@/api";
 import { Icon } from "@/components";
 import popup from "@/components/popup/popup.module.css";
 import { useTexts } from "@/i18n";
 import { cx } from "@/styles/classes";
 import css from "./FilterLine.module.css";
-import type { FilterProps } from "./FilterLine";
 import { suggestions } from "./filter";
+
+export interface FilterProps {
+  value: string;
+  onChange: (value: string) => void;
+  clusters: readonly Summary[];
+}
 
 /** How long nothing is typed before the list follows, in milliseconds: a thousand clusters are not drawn for each letter. */
 const pause = 120;

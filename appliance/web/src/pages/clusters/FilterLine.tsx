@@ -1,16 +1,10 @@
-import type { Phase, Summary } from "@/api";
+import type { Phase } from "@/api";
 import { Button, Menu, type MenuItem, usePhaseWord } from "@/components";
 import { useTexts } from "@/i18n";
 import { cx } from "@/styles/classes";
-import { FilterInput } from "./FilterInput";
+import { FilterInput, type FilterProps } from "./FilterInput";
 import css from "./FilterLine.module.css";
 import { type FilterField, parseFilter, toggleValue, valuesOf } from "./filter";
-
-export interface FilterProps {
-  value: string;
-  onChange: (value: string) => void;
-  clusters: readonly Summary[];
-}
 
 /** The filter as text, with what may come next, and the same as menus. */
 export function FilterLine(props: FilterProps) {
