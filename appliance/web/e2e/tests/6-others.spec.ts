@@ -76,7 +76,8 @@ test("sizes, pools and storage are changed later, and nothing entered is lost wi
   await expect(question).toBeHidden();
   await expect(page).toHaveURL(/\/pair\/edit$/);
 
-  await page.getByRole("button", { name: "Change cluster" }).click();
+  await expect(page.getByRole("button", { name: "Change cluster" })).toBeEnabled();
+  await page.keyboard.press("Control+Enter");
   await expect(page).toHaveURL(/\/clusters\/web\/pair$/);
   const { cluster } = (await ask(page, "GET", at)) as { cluster: { spec: { pools: { name: string; size: string }[] } } };
   expect(cluster.spec.pools.map((p) => [p.name, p.size])).toEqual([["blue", "medium"], ["green", "small"], ["red", "small"]]);

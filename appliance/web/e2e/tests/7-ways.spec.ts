@@ -100,6 +100,16 @@ test("menus and dialogs open, close by Escape, and give the focus back", async (
   await expect(page).toHaveURL(/\/capacity$/);
 });
 
+test("a chosen theme overrides the system's", async ({ page }) => {
+  await signIn(page, "viewer");
+  await page.getByRole("button", { name: "Account viewer@pve" }).click();
+  await page.getByRole("menuitemcheckbox", { name: "Dark" }).click();
+  await expect(page.getByRole("main")).toHaveCSS("background-color", "rgb(27, 26, 24)");
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.getByRole("menuitemcheckbox", { name: "Light" }).click();
+  await expect(page.getByRole("main")).toHaveCSS("background-color", "rgb(255, 255, 255)");
+});
+
 test("of a thousand clusters only those in sight are drawn, and keys and scrolling reach the others", async ({ page }) => {
   await signIn(page, "newcomer");
   const answer = (await ask(page, "GET", "/api/clusters")) as { clusters: object[] };

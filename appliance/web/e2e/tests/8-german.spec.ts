@@ -55,6 +55,10 @@ test("what fits, what a change does and what is wrong is said in German", async 
   await german(page, "/clusters/new", "Größe");
   await page.getByRole("textbox", { name: "Name", exact: true }).fill("neu");
   await expect(page.getByRole("main")).toContainText(/Braucht \d+ VMs, .* Arbeitsspeicher/);
+  await page.getByRole("button", { name: /^Erweitert/ }).click();
+  const address = page.getByRole("textbox", { name: "Adresse der Control Plane" });
+  await address.fill("10.1.2");
+  await expect(address).toHaveAccessibleDescription(/Muss eine IP-Adresse sein/);
 });
 
 test("a refusal is told in German, with the privilege and the path", async ({ page }) => {

@@ -24,7 +24,7 @@ export function useKeys(actions: { find: () => void; log: () => void; help: () =
     if (pressed === "log") actions.log();
     if (pressed === "help") actions.help();
     if (pressed === "new") void navigate("/clusters/new");
-    if (pressed === "submit") document.querySelector<HTMLElement>("main [data-variant=primary]")?.click();
+    if (pressed === "submit") document.querySelector<HTMLElement>('[aria-keyshortcuts~="Control+Enter"]')?.click();
     went.current = pressed === "go" ? Date.now() : 0;
   };
   useEffect(() => {

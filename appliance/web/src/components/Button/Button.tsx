@@ -10,7 +10,7 @@ import { Tooltip } from "../Tooltip/Tooltip";
 import css from "./Button.module.css";
 
 export interface ButtonProps extends Omit<ComponentPropsWithRef<"button">, "disabled"> {
-  /** primary at most once a page, Ctrl Enter presses it; dangerSolid only where something is deleted. */
+  /** primary at most once a page; dangerSolid only where something is deleted. */
   variant?: "primary" | "quiet" | "danger" | "dangerSolid";
   small?: boolean;
   wide?: boolean;

@@ -82,7 +82,7 @@ export function ChangePage(props: ChangePageProps) {
       badge={<PhaseBadge phase={cluster.phase} stale={props.answer.stale !== undefined} />}
       foot={
         <FootBar reason={reason !== undefined && <Reason id="change-reason">{reason}</Reason>} note={props.subject !== "" && t("commits", { subject: props.subject, user })}>
-          <Button variant="primary" icon="commit" type="submit" form="change-form" reason={reason} reasonId="change-reason" busy={commit.busy}>
+          <Button variant="primary" icon="commit" type="submit" aria-keyshortcuts="Control+Enter Meta+Enter" form="change-form" reason={reason} reasonId="change-reason" busy={commit.busy}>
             {props.button}
           </Button>
           <Button to={clusterAddress(cluster)}>{t("cancel")}</Button>

@@ -1,3 +1,4 @@
+import type { ReactNode } from "react";
 import type { Fleet } from "@/api";
 import { Field, NumberInput, Select, useWords } from "@/components";
 import { useTexts } from "@/i18n";
@@ -6,7 +7,7 @@ import type { MachineForm } from "./form";
 import css from "./NewCluster.module.css";
 
 /** The size of machines: one of the Fleet's by name, or numbers of one's own. */
-export function MachineFields({ label, fleet, machine, error, onChange }: { label: string; fleet: Fleet; machine: MachineForm; error?: string; onChange: (machine: MachineForm) => void }) {
+export function MachineFields({ label, fleet, machine, error, onChange }: { label: string; fleet: Fleet; machine: MachineForm; error?: ReactNode; onChange: (machine: MachineForm) => void }) {
   const t = useTexts("newCluster");
   const say = useWords();
   const options = [

@@ -53,7 +53,7 @@ function NewClusterPage({ fleet }: { fleet: Fleet }) {
           reason={model.reason !== undefined && <Reason id="create-reason">{model.reason}</Reason>}
           note={model.form.name !== "" && t("commits", { cluster: model.full, user })}
         >
-          <Button variant="primary" icon="commit" type="submit" form="new-cluster" reason={model.reason} reasonId="create-reason" busy={model.busy}>
+          <Button variant="primary" icon="commit" type="submit" aria-keyshortcuts="Control+Enter Meta+Enter" form="new-cluster" reason={model.reason} reasonId="create-reason" busy={model.busy}>
             {t("create")}
           </Button>
         </FootBar>

@@ -7,8 +7,8 @@ const problems = [
 ];
 
 test("a field has the problems of what is below it", () => {
-  expect(problemAt(problems, "spec.pools")).toBe("Must be at most 500.");
-  expect(problemAt(problems, "spec.pools[1]")).toBe("Must be at most 500.");
+  expect(problemAt(problems, "spec.pools")?.props).toMatchObject({ of: problems[0] });
+  expect(problemAt(problems, "spec.pools[1]")?.props).toMatchObject({ of: problems[0] });
   expect(problemAt(problems, "spec.pools[0]")).toBeUndefined();
   expect(problemAt(problems, "spec.p")).toBeUndefined();
 });
