@@ -18,6 +18,6 @@ test("who may not look finds nothing, in the same words as for what is not there
   await expect(page.getByText("shop")).toHaveCount(0);
   for (const name of ["web/shop", "web/nothing"]) {
     await page.goto(`/clusters/${name}`);
-    await expect(page.getByText(`There is no cluster ${name}, or you may not see it`)).toBeVisible();
+    await expect(page.getByText(`There is no cluster ${name}, or you cannot see it`)).toBeVisible();
   }
 });

@@ -4,7 +4,7 @@ import { people } from "./lab";
 test("a wrong password is told, and the name stays", async ({ page }) => {
   await page.goto("/sign-in");
   await enter(page, { ...people.viewer!, password: "wrong" });
-  await expect(page.getByText("This user name, password or code is not right.")).toBeVisible();
+  await expect(page.getByText("Wrong user name, password or code.")).toBeVisible();
   await expect(page.getByLabel("User name")).toHaveValue("viewer");
 });
 

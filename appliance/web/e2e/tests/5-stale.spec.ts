@@ -6,7 +6,7 @@ test("without the management cluster the page says since when, and comes back", 
   await signIn(page, "viewer");
   await page.goto("/clusters");
   await expect(page.getByRole("main")).toContainText("shop");
-  const old = page.getByText(/The management cluster has not answered since/).first();
+  const old = page.getByText(/The management cluster has not responded since/).first();
   await expect(old).toHaveCount(0);
   await lab("stop-api-server");
   await expect(old).toBeVisible({ timeout: 90_000 });
@@ -18,7 +18,7 @@ test("without the management cluster the page says since when, and comes back", 
 
 test("a cluster with a dead node is not fine", async ({ page }) => {
   await signIn(page, "newcomer");
-  const needs = page.locator("section", { has: page.getByRole("heading", { name: "Needs you" }) });
+  const needs = page.locator("section", { has: page.getByRole("heading", { name: "Needs attention" }) });
   await expect(needs).toContainText("Nothing to do.", patience);
   await lab("stop-worker");
   await expect(needs).toContainText("web/shop", patience);

@@ -40,16 +40,16 @@ test("two people change the same cluster, and each field stays as it is chosen",
 
   const [main, scale, by] = [page.getByRole("main"), page.getByRole("button", { name: "Scale cluster" }), people.administrator!.user];
   await scale.click();
-  await expect(main).toContainText("Somebody changed this meanwhile.");
+  await expect(main).toContainText("This was changed in the meantime.");
   await expect(main).toContainText(`${by} set the workers to 1; you set 2.`);
   await expect(main).toContainText(`${by} set the workers to 2; you set 1.`);
-  await expect(scale).toHaveAccessibleDescription("Choose first whose version stays.");
+  await expect(scale).toHaveAccessibleDescription("Choose which value to keep first.");
 
   await page.getByRole("button", { name: "Keep theirs: 1" }).click();
   await expect(blue).toHaveValue("1");
   await page.getByRole("button", { name: "Keep mine: 1" }).click();
   await expect(green).toHaveValue("1");
-  await expect(main).not.toContainText("Somebody changed this meanwhile.");
+  await expect(main).not.toContainText("This was changed in the meantime.");
   // The plan is one of what they left: green goes from their 2 to 1.
   await expect(main).toContainText("1 to delete");
   await expect(main).toContainText("pool green has 1 instead of 2");
@@ -97,7 +97,7 @@ test("what does not fit says so before it is committed, and a new namespace is t
   await page.getByRole("textbox", { name: "Name", exact: true }).fill("huge");
   await page.keyboard.press("Enter"); // sends nothing
   await page.getByRole("button", { name: /^Advanced/ }).click();
-  await choose(page, "Size of nodes in workers", "Own numbers");
+  await choose(page, "Size of nodes in workers", "Custom size");
   await page.getByRole("textbox", { name: "Memory in GiB" }).fill("4000");
   const create = page.getByRole("button", { name: "Create cluster" });
   await expect(create).toHaveAccessibleDescription("There is not enough capacity for this cluster.");
@@ -118,5 +118,5 @@ test("the mirror keeps step with what is committed", async ({ page }) => {
   await page.goto("/repository");
   const main = page.getByRole("main");
   await expect(main).toContainText("file:///");
-  await expect(main).toContainText("In step at", patience);
+  await expect(main).toContainText("Both have the same commits.", patience);
 });

@@ -4,12 +4,12 @@ import type { Same } from "../texts";
 const texts: Same<typeof en> = {
   file: "Datei",
   theFile: "die Datei",
-  cloneLine: "die Zeile, die das Repository klont",
+  cloneLine: "den Befehl zum Klonen",
   asOf: "Stand {commit}",
-  none: "Die Datei lässt sich nicht zeigen",
-  noneHint: "Der Claim setzt sich aus Dateien zusammen, die auch andere benutzen. Das Repository enthält sie alle.",
-  edit: "Bearbeiten",
-  editText: "Jede Änderung auf dieser Seite ist eine Bearbeitung dieser Datei. Mit Git geht dasselbe, und Kommentare bleiben:",
-  problems: "Was daran nicht stimmt",
+  none: "Die Datei kann nicht angezeigt werden",
+  noneHint: "Der Claim besteht aus gemeinsam genutzten Dateien. Klonen Sie das Repository, um sie zu sehen.",
+  edit: "Bearbeiten mit Git",
+  editText: "Jede Änderung auf dieser Seite bearbeitet diese Datei. Sie können sie auch mit Git bearbeiten; Kommentare bleiben erhalten:",
+  problems: "Fehler",
 };
 export default texts;

@@ -3,11 +3,11 @@ import type { Section } from "../texts";
 export default {
   file: "File",
   theFile: "the file",
-  cloneLine: "the line that clones the repository",
+  cloneLine: "the clone command",
   asOf: "as of {commit}",
   none: "The file cannot be shown",
-  noneHint: "The claim is put together from files that others use too. The repository has all of them.",
-  edit: "Edit it",
-  editText: "Every change on this page is an edit of this file. With Git it is the same, and comments stay:",
-  problems: "What is wrong with it",
+  noneHint: "The claim is built from shared files. Clone the repository to see them.",
+  edit: "Editing with Git",
+  editText: "Every change on this page edits this file. You can also edit it with Git; comments are kept:",
+  problems: "Errors",
 } as const satisfies Section;
