@@ -21,6 +21,9 @@ test("the first cluster is asked for and comes up", async ({ page }) => {
   await expect(page.getByRole("main")).toContainText(/VM \d+/, patience);
   await look(page, "cluster-creating");
   await running(page, 2);
+  await page.getByRole("link", { name: "Events" }).click();
+  await expect(page.getByRole("table", { name: "Events" })).toBeVisible();
+  await look(page, "events-after-start");
 });
 
 test("it gets one more worker, which is taken back", async ({ page }) => {

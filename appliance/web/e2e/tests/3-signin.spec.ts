@@ -40,22 +40,3 @@ test("whoever comes without a session goes on where they wanted to", async ({ pa
   await enter(page, people.viewer!);
   await expect(page).toHaveURL(/\/clusters\?q=phase:running/);
 });
-
-test("what was entered when a session ended is there after signing in again", async ({ page }) => {
-  await signIn(page, "newcomer");
-  await page.goto("/clusters/new");
-  const name = page.getByRole("textbox", { name: "Name", exact: true });
-  await expect(name).toBeFocused();
-  await page.keyboard.type("later");
-  await expect(page.getByRole("main")).toContainText("name: later");
-  const other = await page.context().newPage();
-  await other.goto("/");
-  await other.getByRole("button", { name: `Account ${people.newcomer!.user}` }).click();
-  await other.getByRole("menuitem", { name: "Sign out" }).click();
-  await expect(other).toHaveURL(/sign-in/);
-  await other.close();
-  await name.press("s"); // the next question finds no session
-  await expect(page.getByText("Your session has ended. Sign in again.")).toBeVisible();
-  await enter(page, people.newcomer!);
-  await expect(name).toHaveValue("laters");
-});

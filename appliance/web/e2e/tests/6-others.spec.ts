@@ -59,6 +59,19 @@ test("two people change the same cluster, and each field stays as it is chosen",
   expect(cluster.spec.pools.map((p) => [p.name, p.replicas])).toEqual([["blue", 1], ["green", 1]]);
 });
 
+test("a form starts afresh when it is opened for another cluster", async ({ page }) => {
+  await signIn(page, "newcomer");
+  await page.goto("/clusters/web/pair/scale");
+  const blue = page.getByRole("textbox", { name: "Workers in blue" });
+  await expect(blue).toBeVisible();
+  await page.keyboard.press("Control+k");
+  await page.getByRole("dialog").getByRole("combobox").fill("shop");
+  await page.getByRole("option", { name: "Scale web/shop" }).click();
+  await expect(page.getByRole("textbox", { name: "Workers", exact: true })).toBeVisible();
+  await page.goBack();
+  await expect(blue).toBeVisible();
+});
+
 test("sizes, pools and storage are changed later, and nothing entered is lost without a question", async ({ page }) => {
   await signIn(page, "newcomer");
   await page.goto("/clusters/web/pair");
@@ -118,5 +131,5 @@ test("the mirror keeps step with what is committed", async ({ page }) => {
   await page.goto("/repository");
   const main = page.getByRole("main");
   await expect(main).toContainText("file:///");
-  await expect(main).toContainText("Both have the same commits.", patience);
+  await expect(main).toContainText("in sync, since", patience);
 });

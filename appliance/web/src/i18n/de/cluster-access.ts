@@ -24,6 +24,7 @@ const texts: Same<typeof en> = {
   download: "Kubeconfig herunterladen",
   done: "Kubeconfig von {cluster} heruntergeladen. Der Download ist im Audit-Log erfasst.",
   terminal: "Kommandozeile",
+  build: "Das Programm kubehenge in einem Checkout seines Quellcodes bauen:",
   signIn: "Einmal anmelden:",
   getKubeconfig: "Kubeconfig herunterladen und verwenden:",
   look: "Cluster anzeigen, skalieren und ein Upgrade starten:",

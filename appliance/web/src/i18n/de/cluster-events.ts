@@ -11,6 +11,7 @@ const texts: Same<typeof en> = {
   count: "Anzahl",
   phoneLine: { one: "{reason}, {object}", other: "{reason}, {object}, {n}-mal" },
   warning: "Warnung",
+  past: "Frühere Warnung",
   normal: "Normal",
   onlyWarnings: "Nur Warnungen",
   all: "Alle",

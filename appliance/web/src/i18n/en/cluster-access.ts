@@ -23,6 +23,7 @@ export default {
   download: "Download kubeconfig",
   done: "Downloaded the kubeconfig of {cluster}. The download is recorded in the audit log.",
   terminal: "Command line",
+  build: "Build the kubehenge program in a checkout of its source code:",
   signIn: "Sign in once:",
   getKubeconfig: "Get the kubeconfig and use it:",
   look: "View, scale and upgrade the cluster:",

@@ -10,6 +10,7 @@ export default {
   count: "Count",
   phoneLine: { one: "{reason}, {object}", other: "{reason}, {object}, {n} times" },
   warning: "Warning",
+  past: "Past warning",
   normal: "Normal",
   onlyWarnings: "Warnings only",
   all: "All",

@@ -1,4 +1,4 @@
-import { type ReactNode, useState } from "react";
+import { Fragment, type ReactNode, useState } from "react";
 import { useNavigate, useParams } from "react-router";
 import { type ClusterAnswer, type Conflict, type Field, isApiError, useChangeCluster, useCluster, usePlan, useSession } from "@/api";
 import { Button, Failed, FootBar, Page, PhaseBadge, Reason, Skeleton, useDone, useRefusal } from "@/components";
@@ -23,7 +23,8 @@ export function WithCluster({ title, crumb, children }: { title: (cluster: strin
   const query = useCluster(namespace, name);
   const crumbs = useClusterCrumbs(namespace, name, crumb);
   if (query.data !== undefined) {
-    return children(query.data);
+    // The key keeps the entries for one cluster out of the same form of another.
+    return <Fragment key={`${namespace}/${name}`}>{children(query.data)}</Fragment>;
   }
   if (isApiError(query.error, 404)) {
     return <ClusterNotFound namespace={namespace} name={name} />;

@@ -10,6 +10,7 @@ export function Terminal({ cluster }: { cluster: Detail }) {
   const name = `${cluster.namespace}/${cluster.name}`;
   const file = `${cluster.name}.kubeconfig`;
   const lines = [
+    { label: t("build"), value: 'make build\nexport PATH="$PWD/bin:$PATH"' },
     { label: t("signIn"), value: `kubehenge login ${location.origin}` },
     { label: t("getKubeconfig"), value: `kubehenge kubeconfig ${name} --file ${file}\nkubectl --kubeconfig ${file} get nodes` },
     { label: t("look"), value: `kubehenge get clusters ${name}\nkubehenge scale ${name} 3\nkubehenge upgrade ${name} ${cluster.upgrades?.[0] ?? cluster.wantedVersion}` },

@@ -5,6 +5,7 @@ import { asSentence } from "@/components/Failed/sentence";
 import { useTexts } from "@/i18n";
 import layout from "@/styles/layout.module.css";
 import { useClusterPage } from "../cluster/context";
+import { severityOf } from "./severity";
 
 type Which = "all" | "warnings";
 
@@ -42,17 +43,26 @@ export function Component() {
   );
 }
 
+const looks = {
+  normal: { mark: "running", text: "normal", tone: undefined },
+  past: { mark: "stale", text: "past", tone: "dim" },
+  warning: { mark: "pending", text: "warning", tone: "wait" },
+  error: { mark: "error", text: "warning", tone: "error" },
+} as const;
+
 function EventTable({ events }: { events: readonly ClusterEvent[] }) {
   const t = useTexts("clusterEvents");
+  const { cluster } = useClusterPage();
+  const look = (e: ClusterEvent) => looks[severityOf(e, cluster)];
   const columns: Column<ClusterEvent>[] = [
     { key: "time", head: t("time"), width: "fit", soft: true, cell: (e) => <Time at={e.time} form="log" /> },
-    { key: "type", head: t("type"), width: "fit", show: "wide", cell: (e) => <State kind={e.type === "Warning" ? "error" : "running"}>{e.type === "Warning" ? t("warning") : t("normal")}</State> },
+    { key: "type", head: t("type"), width: "fit", show: "wide", cell: (e) => <State kind={look(e).mark}>{t(look(e).text)}</State> },
     { key: "object", head: t("object"), show: "roomy", soft: true, cell: (e) => e.object },
     { key: "reason", head: t("reason"), width: "fit", show: "wide", cell: (e) => e.reason },
     { key: "message", head: t("message"), cell: (e) => <Message event={e} /> },
     { key: "count", head: t("count"), number: true, width: "fit", show: "wide", soft: true, cell: (e) => e.count },
   ];
-  return <Table label={t("title")} columns={columns} rows={events} rowKey={(e) => `${e.time} ${e.object} ${e.reason} ${e.message}`} tone={(e) => (e.type === "Warning" ? "error" : undefined)} />;
+  return <Table label={t("title")} columns={columns} rows={events} rowKey={(e) => `${e.time} ${e.object} ${e.reason} ${e.message}`} tone={(e) => look(e).tone} />;
 }
 
 function Message({ event }: { event: ClusterEvent }) {

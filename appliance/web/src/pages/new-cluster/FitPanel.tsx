@@ -45,6 +45,7 @@ export function FitPanel({ fleet, model }: { fleet: Fleet; model: NewCluster }) 
             )}
             <span className={cx(layout.small, layout.soft)}>{t("needs", { cpu: preview?.needs?.cpu ?? needs.cpu, disk: say.bytes(preview?.needs?.diskBytes ?? needs.diskBytes) })}</span>
           </div>
+          <p className={cx(layout.small, layout.soft)}>{t("spareAddresses")}</p>
         </Stack>
       </div>
     </Panel>
@@ -63,7 +64,8 @@ function Verdict({ model, fleet }: { model: NewCluster; fleet: Fleet }) {
     return <FitLine ok={undefined} message={t("looking")} />;
   }
   const needs = needsOf(specOf(model.form), fleet.sizes);
-  return <FitLine ok={undefined} unsure message={t("needsAll", { n: needs.vms, memory: say.bytes(needs.memoryBytes), addresses: needs.vms + 1 })} />;
+  const spare = 1 + model.form.pools.filter((p) => p.replicas > 0).length;
+  return <FitLine ok={undefined} unsure message={t("needsAll", { n: needs.vms, memory: say.bytes(needs.memoryBytes), addresses: needs.vms + spare })} />;
 }
 
 /** Only nodes that the cluster may use count; who may not see Proxmox VE's nodes has no bars. */
