@@ -21,9 +21,6 @@ test("the first cluster is asked for and comes up", async ({ page }) => {
   await expect(page.getByRole("main")).toContainText(/VM \d+/, patience);
   await look(page, "cluster-creating");
   await running(page, 2);
-  await page.getByRole("link", { name: "Events" }).click();
-  await expect(page.getByRole("table", { name: "Events" })).toBeVisible();
-  await look(page, "events-after-start");
 });
 
 test("it gets one more worker, which is taken back", async ({ page }) => {
@@ -57,4 +54,13 @@ test("it is upgraded", async ({ page }) => {
   await expect(nodes).toContainText("v1.36.4", patience);
   await expect(nodes).not.toContainText("v1.36.3", patience);
   await running(page, 2);
+});
+
+test("Cluster API's warnings about nodes that were starting are shown as past", async ({ page }) => {
+  await signIn(page, "newcomer");
+  await page.goto("/clusters/web/shop/events");
+  await expect(page.getByRole("table", { name: "Events" })).toBeVisible();
+  await page.getByText("Warnings only").click();
+  await expect(page.getByRole("row").filter({ hasText: "ControlPlaneUnhealthy", hasNotText: "Past warning" })).toHaveCount(0);
+  await look(page, "cluster-warnings");
 });

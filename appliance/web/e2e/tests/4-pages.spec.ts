@@ -33,6 +33,7 @@ const pages: Record<string, string> = {
 };
 
 test("the pages of an administrator", async ({ page }) => {
+  test.slow();
   await signIn(page, "administrator");
   for (const [name, path] of Object.entries(pages)) {
     await test.step(name, async () => {

@@ -80,7 +80,7 @@ const texts: Same<typeof en> = {
   serviceCIDR: "Service-Netz (CIDR)",
   rangeHint: "Leer lassen für einen Bereich, der sich nicht mit dem Netz überschneidet. Später nicht änderbar.",
   needs: "{cpu} vCPU, {disk} Disk",
-  spareAddresses: "Die Control Plane und jeder Worker-Pool mit Knoten benötigen eine Reserveadresse: Beim Ersetzen startet die neue VM, bevor die alte gelöscht wird.",
+  spareAddresses: "Die Control Plane und jeder Worker-Pool mit Knoten benötigen je eine Reserveadresse: Beim Ersetzen startet die neue VM, bevor die alte gelöscht wird.",
   needsAll: {
     one: "Benötigt {n} VM, {memory}, {addresses} Adressen.",
     other: "Benötigt {n} VMs, {memory}, {addresses} Adressen.",

@@ -79,7 +79,7 @@ export default {
   serviceCIDR: "Service network (CIDR)",
   rangeHint: "Leave empty for a range that does not overlap the network. Cannot be changed later.",
   needs: "{cpu} vCPU, {disk} disk",
-  spareAddresses: "The control plane and each worker pool with nodes need one spare address: a new VM starts before the VM it replaces is deleted.",
+  spareAddresses: "One spare address is needed for the control plane and one for each worker pool with nodes: a new VM starts before the VM it replaces is deleted.",
   needsAll: {
     one: "Needs {n} VM, {memory}, {addresses} addresses.",
     other: "Needs {n} VMs, {memory}, {addresses} addresses.",

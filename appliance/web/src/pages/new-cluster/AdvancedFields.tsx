@@ -124,7 +124,7 @@ function AddressFields({ fleet, model }: Props) {
   const next = fleet.networks.find((n) => n.name === form.network)?.endpoints.next;
   return (
     <>
-      <Field label={t("endpoint")} hint={t("endpointHint")} error={wrong && (next ? `${wrong} ${t("endpointFree", { next })}` : wrong)}>
+      <Field label={t("endpoint")} hint={t("endpointHint")} error={wrong && <>{wrong} {next && t("endpointFree", { next })}</>}>
         <Input mono placeholder={preview?.spec?.endpoint} value={form.endpoint} onChange={(e) => change({ endpoint: e.target.value })} />
       </Field>
       <div className={css.pair}>
