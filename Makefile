@@ -13,7 +13,7 @@ flags := -trimpath -gcflags=all=-dwarf=false
 web := appliance/web
 web-sources := $(shell find $(web) -path $(web)/node_modules -prune -o -path $(web)/dist -prune -o -path $(web)/e2e -prune -o -type f -print)
 
-.PHONY: build web demo test test-full test-fast test-tools node bench generate lint
+.PHONY: build web libraries demo test test-full test-fast test-tools node bench generate lint
 
 build: web ## The program, as bin/kubehenge
 	GOGC=400 $(GO) build $(flags) -ldflags "-s -w" -o bin/kubehenge .
@@ -29,8 +29,12 @@ $(web)/node_modules/.package-lock.json: $(web)/package-lock.json | node
 
 demo: ## Everything on this machine, with a cluster that comes up
 	@test -x bin/kubehenge || echo "The first run compiles Kubehenge, Kubernetes and Cluster API: about 11 minutes on two cores."
+	@$(MAKE) --no-print-directory -j2 web libraries
 	@$(MAKE) --no-print-directory build
 	bin/kubehenge lab demo
+
+libraries: ## Most of what the program is made of, which need not wait for the page
+	GOGC=400 $(GO) build $(flags) ./agent/... ./bootstrap/... ./proxmox/...
 
 # The end-to-end tests are the tests of this package. They come last and alone, since they keep both cores busy.
 end-to-end := ./lab

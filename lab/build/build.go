@@ -66,26 +66,28 @@ func (b *builder) ensure(ctx context.Context) (Result, error) {
 		return Result{}, err
 	}
 	defer unlock()
-	// The IPAM provider shares no package with the others, so it can use the cores while they download or link.
-	lanes, ctx := errgroup.WithContext(ctx)
-	lanes.Go(func() error { return b.runAll(ctx, missing, func(j job) bool { return j.name == IPAM }) })
-	lanes.Go(func() error { return b.runAll(ctx, missing, func(j job) bool { return j.name != IPAM }) })
-	if err := lanes.Wait(); err != nil {
-		return Result{}, err
+	programs := slices.DeleteFunc(slices.Clone(missing), func(j job) bool { return j.path != result.Binaries[j.name] })
+	for _, jobs := range [][]job{programs, missing[len(programs):]} {
+		if err := b.runAll(ctx, jobs); err != nil {
+			return Result{}, err
+		}
 	}
 	return result, nil
 }
 
-func (b *builder) runAll(ctx context.Context, jobs []job, chosen func(job) bool) error {
+// runAll runs two jobs at a time, so that one compiles while the other downloads or links.
+func (b *builder) runAll(ctx context.Context, jobs []job) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(2)
 	for _, j := range jobs {
-		if !chosen(j) {
-			continue
-		}
-		if err := b.run(ctx, j); err != nil {
-			return err
-		}
+		group.Go(func() error {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			return b.run(ctx, j)
+		})
 	}
-	return nil
+	return group.Wait()
 }
 
 type builder struct {

@@ -62,15 +62,19 @@ func unoptimised(prefixes ...string) []string {
 
 const childLDFlags = "-s -w"
 
-// binaries are all children's programs, in the order in which they are built: those that share most of what they
-// are compiled from follow each other.
+// binaries are all children's programs, in the order in which they are built, two at a time. The first two share the least.
 var binaries = []Binary{
 	{
 		Name: ControlPlane, Module: controlPlaneModule, Package: ".", Env: sharedEnv,
 		Flags: unoptimised("k8s.io/kubernetes/cmd", "k8s.io/kubernetes/pkg/controller", "k8s.io/kubernetes/pkg/generated",
 			"k8s.io/kubernetes/pkg/scheduler", "k8s.io/kubernetes/pkg/volume", "k8s.io/dynamic-resource-allocation"),
 		LDFlags: childLDFlags + versionFlags("k8s.io/component-base/version", KubernetesVersion, "1", "36"),
-		Hint:    "etcd, kube-apiserver, kube-controller-manager and kube-scheduler; about 5 minutes on two cores the first time",
+		Hint:    "etcd, kube-apiserver, kube-controller-manager and kube-scheduler; about 6 minutes on two cores the first time",
+	},
+	{
+		Name: IPAM, Module: ipamModule, Package: "sigs.k8s.io/cluster-api-ipam-provider-in-cluster",
+		Flags: unoptimised("k8s.io", "sigs.k8s.io", "github.com/google/cel-go"), // it needs older versions of these
+		Env:   sharedEnv, LDFlags: childLDFlags, Hint: "its in-cluster IPAM provider; about 4 minutes the first time, beside the others",
 	},
 	{
 		Name: CAPICore, Module: capiModule, Package: "sigs.k8s.io/cluster-api/core",
@@ -87,11 +91,6 @@ var binaries = []Binary{
 	{
 		Name: HelmAddon, Module: capiModule, Package: "sigs.k8s.io/cluster-api-addon-provider-helm",
 		Flags: unoptimised("helm.sh", "oras.land"), Env: sharedEnv, LDFlags: childLDFlags, Hint: "its Helm add-on provider",
-	},
-	{
-		Name: IPAM, Module: ipamModule, Package: "sigs.k8s.io/cluster-api-ipam-provider-in-cluster",
-		Flags: unoptimised("k8s.io", "sigs.k8s.io", "github.com", "google.golang.org", "go.opentelemetry.io"), // it needs older libraries
-		Env:   sharedEnv, LDFlags: childLDFlags, Hint: "its in-cluster IPAM provider; about 4 minutes the first time, beside the others",
 	},
 	{
 		Name: Guests, Module: "lab/guests", Package: ".",
