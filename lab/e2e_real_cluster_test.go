@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"kubehenge.dev/api/v1alpha1"
 	"kubehenge.dev/proxmox"
 	"kubehenge.dev/proxmox/simulator"
 )
@@ -83,10 +84,22 @@ func (c *realCluster) lacksConditions(t *testing.T, conditions ...string) string
 			m, _ := o.(map[string]any)
 			return m["type"] == want && m["status"] == "True"
 		}) {
-			return fmt.Sprintf("%s is not True: %v", want, have)
+			return fmt.Sprintf("%s is not True: %v (request to look again: %v)", want, have, c.lookAgain(t, &list.Items[0]))
 		}
 	}
 	return ""
+}
+
+// lookAgain has Cluster API reconcile a control plane, at most every five seconds. Cluster API 1.14 does not watch the taints of
+// nodes and retries only a condition that is False: one that it sets to Unknown just before the unreachable taint of a
+// returned node is removed stays so until the resync, ten minutes later.
+func (c *realCluster) lookAgain(t *testing.T, plane client.Object) error {
+	now := time.Now().Truncate(5 * time.Second).Format(time.RFC3339)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.NudgeAnnotation, now)
+	if plane.GetAnnotations()[v1alpha1.NudgeAnnotation] == now {
+		return nil
+	}
+	return c.kube.Patch(t.Context(), plane, client.RawPatch("application/merge-patch+json", patch))
 }
 
 // initialiseNodes plays the cloud controller, where the lab runs none: a node with its taint takes no pods.
